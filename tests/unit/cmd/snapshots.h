@@ -45,7 +45,7 @@
 #define FOREIGN .foreign = true, .bad_key.data = "k"
 #define SUCCEEDED(ago) .summary.success = { 3, NOW - (ago), 2000, 0, true }
 #define FAILED(ago, status) .summary.failure = { 2, NOW - (ago), 4000, status, true }
-#define SKIPPED(ago) .summary.skip = { 5, NOW - (ago) }
+#define SKIPPED(ago) .summary.skip = { .count = 5, .at = NOW - (ago) }
 /* An attempt that was granted AGO ms ago. */
 #define FENCE(ago) ((NOW - (ago)) * 1000)
 #define CLAIM(ago, result) { .count = 1, .status = (result), .fence = FENCE(ago) }

@@ -92,7 +92,7 @@ TEST(what_has_not_detached_or_is_awaited_is_work)
 		    { NOHUP, .shares_output = true } },
 		{ "an unseen nohup step without &", &killed,
 		    { ORPHAN, .nohup = true } },
-		{ NULL },
+		{ .name = NULL },
 	};
 
 	assert_verdicts(TRIAGE_WORK, rows);
@@ -181,7 +181,7 @@ TEST(what_may_be_a_step_or_a_service_is_in_doubt)
 		    { ORPHAN, .under_timeout = true } },
 		{ "a step of a timeout whose status is ignored", &succeeded,
 		    { ORPHAN, .timed_step = true } },
-		{ NULL },
+		{ .name = NULL },
 	};
 
 	assert_verdicts(TRIAGE_DOUBTFUL, rows);
@@ -219,7 +219,7 @@ TEST(what_only_seems_left_behind_is_named)
 		    { ORPHAN, .verdict = TRIAGE_PRESUMED_DAEMON } },
 		{ "a daemon just before SIGPIPE", &broken_pipe,
 		    { ORPHAN, SESSION } },
-		{ NULL },
+		{ .name = NULL },
 	};
 
 	assert_verdicts(TRIAGE_PRESUMED_DAEMON, rows);
@@ -258,7 +258,7 @@ TEST(daemons_and_older_processes_are_spared)
 		{ "left beside a timeout", &timed_out, { ORPHAN } },
 		{ "under a timeout that still runs", &timed_out,
 		    { .timed_step = true } },
-		{ NULL },
+		{ .name = NULL },
 	};
 
 	assert_verdicts(TRIAGE_DAEMON, rows);

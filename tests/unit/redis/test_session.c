@@ -215,6 +215,8 @@ start_fake(
 static void
 stop_process(pid_t pid)
 {
+	if (pid <= 0) /* it has not started, and kill() would hit our group */
+		return;
 	(void)kill(pid, SIGKILL);
 	(void)waitpid(pid, NULL, 0);
 }

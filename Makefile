@@ -155,14 +155,14 @@ build/lua/%.lua: src/assemble.sh $(wildcard src/lock/*/lua/*.lua src/lock/*/lua/
 build/script.c: src/embed.sh $(OPS:%=build/lua/%.lua)
 	sh $^ >$@
 
-include tests/rules.mk
+include tests/runner/rules.mk
 
 demo: $B/netflock
 	@NETFLOCK=$(here)/$B/netflock sh contrib/demo.sh
 # The files of this commit, release 1.0.0, are exempt.
 LINT_BASE := 02ab648
 lint:
-	@LINT_BASE=$(LINT_BASE) COMPILE='$(CC) -O2 $(warnings) $(harden)' bash tests/lint.sh $(preprocess) $(CPPFLAGS) -iquote tests/unit -Isrc
+	@LINT_BASE=$(LINT_BASE) COMPILE='$(CC) -O2 $(warnings) $(harden)' bash tests/source/lint.sh $(preprocess) $(CPPFLAGS) -iquote tests/unit -Isrc
 
 # --- packages ---------------------------------------------------------------------------------------------------
 released = $(or $(shell sed -n 's/^$(hash)$(hash) $(VERSION) (\([0-9-]*\))$$/\1/p' CHANGES.md),$(error CHANGES.md has no date for $(VERSION)))

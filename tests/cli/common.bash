@@ -19,7 +19,7 @@
 #   server_stop _cont _kill _restart [OPTION]... ; server_start [OPTION]... (in setup_file); server_tcp; server_set NAME VALUE...
 #   assert_status, assert_output, assert_stderr, ... : below
 #   assert_took MS MIN MAX    a time bound, the only failure that may be retried; for safety bounds: assert_between, stall_ms
-#   assert_said MESSAGE [WORD=VALUE]...    stderr has this line of tests/messages.txt; assert_said_only: and no other;
+#   assert_said MESSAGE [WORD=VALUE]...    stderr has this line of tests/cli/messages.txt; assert_said_only: and no other;
 #                             assert_answered: stdout has it (without the "netflock: " of a message);
 #                             holder_said, assert_holder_said, file_said FILE, assert_said_in FILE: of others
 # A background process must not hold bats' descriptors 3 and 4: hold, background and netflock see to that.
@@ -548,12 +548,12 @@ text_has_line() {
 	[ "$result" = 2 ] || return "$result"
 	grep -qxE -e "$2" <<<"$1"
 }
-# MESSAGE of tests/messages.txt as an extended regex for the whole line.  {WORD} is what WORD=VALUE says, a piece that stands there
+# MESSAGE of tests/cli/messages.txt as an extended regex for the whole line.  {WORD} is what WORD=VALUE says, a piece that stands there
 # itself with WORD=@MESSAGE, or WORD~REGEX; {lock} is $lock; what is not said is anything.
 sentence() { compile_sentence "$@" && printf '%s\n' "$SENTENCE_REGEX"; }
 # The same into $SENTENCE_REGEX.  The last result is cached, because a poll asks for it many times.
 compile_sentence() {
-	local arguments=(-v begins="${BEGINS-netflock: }" -f "$TESTS/tools/sentence.awk" "$TESTS/messages.txt" "$@" "lock=${lock-}")
+	local arguments=(-v begins="${BEGINS-netflock: }" -f "$TESTS/tools/sentence.awk" "$TESTS/cli/messages.txt" "$@" "lock=${lock-}")
 	[ "${SENTENCE_KEY-}" != "${arguments[*]@Q}" ] || return 0
 	SENTENCE_KEY=
 	SENTENCE_REGEX=$(LC_ALL=C exec awk "${arguments[@]}") && SENTENCE_KEY=${arguments[*]@Q}

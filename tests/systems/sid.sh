@@ -28,7 +28,7 @@ gcc_has_no_warning() {
 the_static_program_builds_and_runs() {
 	logged static sh bootstrap.sh static
 	refute_warning static
-	sh tests/smoke.sh build/static/netflock
+	sh tests/systems/smoke.sh build/static/netflock
 }
 
 clang_has_no_warning() {
@@ -48,7 +48,7 @@ fi
 
 # shellcheck source=tests/tools/systems.bash
 . tests/tools/systems.bash
-systems_setup sid tests/systems/sid.sh
+systems_setup sid
 release=sid
 rm -f "$cache/$release.tar" # sid changes daily
 unpack_source

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 """usage: advice.py SOURCES LIST
 
-Print where LIST (tests/advice.txt) does not agree with the C sources, or with the tests in the folders beside it."""
+Print where LIST (tests/cli/advice.txt) does not agree with the C sources, or with the tests that it names."""
 
 import re
 import sys
@@ -56,7 +56,7 @@ def findings(sources, table):
     for words, test in rows:
         if not any(words.strip() in piece for piece in found):
             yield f"no such advice: {words.strip()}"
-        if not test.startswith("- ") and not test_exists(table.parent, test):
+        if not test.startswith("- ") and not test_exists(table.parent.parent, test):
             yield f"no such test: {test}"
 
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * What our unit tests use of cmocka, for processors and libcs for which there
- * is none here (tests/builds.sh).  The first failure ends the program.
+ * is none here (tests/systems/builds.sh).  The first failure ends the program.
  */
 #ifndef CMOCKA_H
 #define CMOCKA_H

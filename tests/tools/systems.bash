@@ -8,9 +8,9 @@
 # shellcheck source=tests/tools/tap.sh
 . tests/tools/tap.sh
 
-# systems_setup NAME [SCRIPT]: the steps are in SCRIPT, by default tests/NAME.sh, and their logs go to build/NAME.
+# systems_setup NAME: the steps are in tests/systems/NAME.sh, and their logs go to build/NAME.
 systems_setup() {
-	suite=$1 script=${2:-tests/$1.sh}
+	suite=$1
 	[ "$(id -u)" = 0 ] || { echo "check-$suite: only root can run this" >&2; exit 1; }
 	umask 022
 	cache=$(realpath -m "${CACHE:-build/packages}")
@@ -46,6 +46,6 @@ step() {
 		mount --bind "$2" srv && mount --bind "$3" var/cache/apt/archives && shift 3 && mount --move . / && exec chroot . "$@"'
 	env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp DEBIAN_FRONTEND=noninteractive unshare -mpf --kill-child \
 		sh -c "$enter" sh "$work/system" "$work/$release" "$cache/archives" \
-		bash "/srv/netflock-$version/$script" "$version" "$1" >"$log" 2>&1 </dev/null
+		bash "/srv/netflock-$version/tests/systems/$suite.sh" "$version" "$1" >"$log" 2>&1 </dev/null
 	tap_result $? "$release: ${1//_/ } ($((SECONDS - started)) s)" "$log:"$'\n'"$(tail -n 15 "$log")"
 }

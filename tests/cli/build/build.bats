@@ -8,10 +8,10 @@ load ../common
 setup() {
 	common_setup
 	tree=$BATS_TEST_TMPDIR/tree
-	mkdir "$tree" "$tree/tests"
+	mkdir -p "$tree/tests/runner"
 	cp -r "$HERE"/{Makefile,README.md,src,man,completions} "$tree"
 	find "$tree"/src/{cmd,crontab,lock,options,run} -name '*.c' -delete # each would cost three processes in every build
-	cp -r "$HERE/tests/rules.mk" "$tree/tests"
+	cp -r "$HERE/tests/runner/rules.mk" "$tree/tests/runner"
 	cat >"$tree/cc" <<-'END'
 		#!/bin/sh
 		all="built with: $*"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=build
-# What packages are made of.  The packages themselves are for "make check-packages" (tests/packages.sh).
+# What packages are made of.  The packages themselves are for "make check-packages" (tests/systems/packages.sh).
 # shellcheck disable=SC2154
 load ../common
 
@@ -54,7 +54,7 @@ dead_links() { find "$1" -name '*.md' -exec python3 "$TESTS/tools/links.py" {} +
 }
 
 @test "make check-offline: its runs pass with netflock, and fail with another program" {
-	sh "$TESTS/smoke.sh" "$NETFLOCK" 3>&- 4>&-
-	run sh "$TESTS/smoke.sh" true
+	sh "$TESTS/systems/smoke.sh" "$NETFLOCK" 3>&- 4>&-
+	run sh "$TESTS/systems/smoke.sh" true
 	assert_status 1
 }

@@ -36,7 +36,7 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 	local targets target
 	targets=$(readme_example start | grep -oE '(bootstrap.sh|make) [a-z]+' | cut -d ' ' -f 2 | xargs)
 	assert_equal "$targets" 'demo check install'
-	for target in $targets; do grep -q "^$target:" "$HERE/Makefile" "$HERE/tests/rules.mk"; done
+	for target in $targets; do grep -q "^$target:" "$HERE/Makefile" "$HERE/tests/runner/rules.mk"; done
 	sh -n "$HERE/bootstrap.sh"
 	run --separate-stderr sh "$HERE/contrib/demo.sh" 3>&- 4>&-
 	assert_status 0

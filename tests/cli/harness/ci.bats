@@ -20,7 +20,7 @@ check_all() {
 	: >calls
 	printf '#!/bin/sh\necho "$TEST_SEED" $* >>"%s"; echo "2 passed, 0 failed, 1 skipped"\n' "$PWD/calls" >stub
 	chmod +x stub
-	MAKE=$PWD/stub run sh "$TESTS/all.sh" "$@"
+	MAKE=$PWD/stub run sh "$TESTS/runner/all.sh" "$@"
 }
 
 @test "CI adds up its stages, and fails if any of them fails or no test runs" {

@@ -9,8 +9,8 @@ setup() {
 	common_setup
 	mkdir -p "$BATS_TEST_TMPDIR/tree/src/"{a/b,lock}
 	cd "$HERE" || return
-	cp --parents Makefile src/assemble.sh tests/{rules.mk,lint.sh} .{clang-format,clang-tidy,flake8,gitignore,luacheckrc,mypy.ini} \
-		"$BATS_TEST_TMPDIR/tree"
+	cp --parents Makefile src/assemble.sh tests/{runner/rules.mk,source/lint.sh} \
+		.{clang-format,clang-tidy,flake8,gitignore,luacheckrc,mypy.ini} "$BATS_TEST_TMPDIR/tree"
 	cd "$BATS_TEST_TMPDIR/tree" || return
 	seq -f 'old%g = 1' 20 >src/old.lua
 	echo '#define TWICE(x) x * 2' >src/old.h

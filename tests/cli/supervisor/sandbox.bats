@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=quick area=supervisor,crontab
-# What must work although gVisor differs from Linux.  tests/gvisor.sh runs this in gVisor; on Linux a shim emulates a part.
+# What must work although gVisor differs from Linux.  tests/systems/gvisor.sh runs this in gVisor; on Linux a shim emulates a part.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
 load ../common
 load ../process

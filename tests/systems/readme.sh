@@ -5,7 +5,7 @@
 # shellcheck disable=SC2317,SC2016  # the steps are called by name; text for other shells
 set -u
 version=$1
-cd "$(dirname "$0")/.." || exit 1
+cd "$(dirname "$0")/../.." || exit 1
 
 # --- steps: each runs inside a system, and fails with its first command that fails ------------------------------------
 

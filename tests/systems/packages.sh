@@ -39,7 +39,7 @@ the_package_installs_and_brings_what_it_needs() {
 	get /srv/*.deb
 	dpkg-query -W -f '${Depends}\n' netflock | grep libssl3
 	netflock --version | grep 'loaded on demand'
-	sh tests/smoke.sh netflock
+	sh tests/systems/smoke.sh netflock
 	flock --version | grep util-linux
 	PATH=/usr/libexec/netflock:$PATH flock --version | grep netflock
 }
@@ -62,13 +62,13 @@ is_refused() { "$@" 2>&1 | grep 'unknown CA'; }
 
 it_locks_on_a_server_with_and_without_tls() {
 	start_server
-	sh tests/smoke.sh netflock "$plain"
+	sh tests/systems/smoke.sh netflock "$plain"
 	NETFLOCK_URL=$plain /usr/libexec/netflock/flock /run/job netflock status -q /run/job
 	is_refused netflock status --url "$secure"
 	cp "$CERTS/ca.pem" /usr/local/share/ca-certificates/test.crt
 	update-ca-certificates
-	sh tests/smoke.sh netflock "$secure"
-	sh tests/smoke.sh /srv/static/netflock "$secure"
+	sh tests/systems/smoke.sh netflock "$secure"
+	sh tests/systems/smoke.sh /srv/static/netflock "$secure"
 }
 
 shells_and_man_find_their_files() {
@@ -117,7 +117,7 @@ fi
 
 # --- outside ----------------------------------------------------------------------------------------------------------
 
-cd "$(dirname "$0")/.." || exit 1
+cd "$(dirname "$0")/../.." || exit 1
 . tests/tools/systems.bash
 systems_setup packages
 

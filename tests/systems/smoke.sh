@@ -5,9 +5,9 @@
 # shellcheck disable=SC2016  # for the shell that netflock starts
 set -u
 # shellcheck source=tests/tools/tap.sh
-. "$(dirname "$0")/tools/tap.sh"
+. "$(dirname "$0")/../tools/tap.sh"
 # shellcheck source=tests/runner/environment.sh
-. "$(dirname "$0")/runner/environment.sh"
+. "$(dirname "$0")/../runner/environment.sh"
 netflock=$1
 tmp=$(mktemp -d) || exit
 trap 'rm -rf "$tmp"' EXIT

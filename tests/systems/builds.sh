@@ -1,11 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=build early plain-only long-only limit=300
+# suite: tier=full area=build early plain-only long-only limit=300 name=builds
 # Another libc (musl: Alpine) and a processor of 32 bits: everything compiles there without a warning, and what needs neither
 # hiredis nor argtable2 passes its unit tests.  Prints TAP.
 set -u
 shopt -s globstar
-cd "$(dirname "$0")/.." || exit 1
+cd "$(dirname "$0")/../.." || exit 1
 export LC_ALL=C
 build=${NETFLOCK_BUILD:-build}
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/builds.XXXXXX")

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=build early limit=600 plain-only long-only namespaces
+# suite: tier=full area=build early limit=600 plain-only long-only namespaces name=static
 # "make static": one file that runs where there is nothing else.  In a directory with only that file, a certificate and a
 # resolv.conf, which is all the file system it sees, in a network of its own.  Prints TAP.
 set -u
-cd "$(dirname "$0")/.." || exit 1
+cd "$(dirname "$0")/../.." || exit 1
 export LC_ALL=C
 unset NETFLOCK_CONFIG
 program=build/static/netflock

@@ -76,27 +76,27 @@ test: check
 check-sanitizers:
 	@$(MAKE) --no-print-directory VARIANT=asan CFLAGS='-Og -g1' check T='--sanitizers $(T)'
 check-all:
-	@$(recursive)MAKE='$(make)' sh tests/all.sh $(AREA)
+	@$(recursive)MAKE='$(make)' sh tests/runner/all.sh $(AREA)
 # The README's two commands and the contract, or with T the tests that it picks.
 # gVisor counts a wait for the host's processor as processor time, so contract/idle must not be crowded.
 check-gvisor: ci-programs build/runsc
-	@$(if $(T),tests/gvisor.sh tests/run $(T),. tests/tools/stages.sh; for command in 'sh bootstrap.sh demo' 'sh bootstrap.sh check' \
-		'tests/run -j 1 contract/'; do stage env MAKEFLAGS= tests/gvisor.sh $$command; done; stages_finish)
+	@$(if $(T),tests/systems/gvisor.sh tests/run $(T),. tests/tools/stages.sh; for command in 'sh bootstrap.sh demo' 'sh bootstrap.sh check' \
+		'tests/run -j 1 contract/'; do stage env MAKEFLAGS= tests/systems/gvisor.sh $$command; done; stages_finish)
 # On every server that Debian has, and with the compilers and libraries of its next releases.
 check-servers: suite
-	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B tests/servers.sh $(T)
+	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B tests/systems/servers.sh $(T)
 check-trixie:
-	@tests/releases.sh $(T)
+	@tests/systems/releases.sh $(T)
 # For packagers.  test_session is left out: it uses the loopback interface and measures time.
 check-offline: $B/netflock $(filter-out %/test_session,$(call units_with,tier=quick))
 	@. tests/runner/environment.sh; \
 	for unit in $(filter $(units),$^); do $$unit >$$unit.log 2>&1 || { cat $$unit.log; exit 1; }; echo "ok - $$unit"; done
-	@sh tests/smoke.sh $B/netflock
+	@sh tests/systems/smoke.sh $B/netflock
 check-packages: dist
 	@$(MAKE) -s static last=/dev/null
-	@bash tests/packages.sh $(VERSION)
+	@bash tests/systems/packages.sh $(VERSION)
 check-readme: dist
-	@bash tests/readme.sh $(VERSION)
+	@bash tests/systems/readme.sh $(VERSION)
 check-sid: dist
 	@bash tests/systems/sid.sh $(VERSION)
 check-arm64:

@@ -8,7 +8,7 @@
 # Nothing is installed: the packages are fetched and verified, and stay unpacked in build/servers/NAME-VERSION, with a program
 # "redis-server" for REDIS_SERVER.
 set -u
-cd "$(dirname "$0")/.." || exit 1
+cd "$(dirname "$0")/../.." || exit 1
 mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
 releases='bullseye bookworm bookworm-backports trixie trixie-backports sid experimental'
 between='6.2.6 7.2.11'

@@ -7,7 +7,7 @@
 # is not root needs the package uidmap.  build/releases keeps the packages, and what was said.
 # shellcheck disable=SC2016  # for the shells that are started
 set -u
-cd "$(dirname "$0")/.." || exit 1
+cd "$(dirname "$0")/../.." || exit 1
 mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
 export SAID BUILD=$PWD/build/releases ARGUMENTS=$*
 mkdir -p "$BUILD/packages"

@@ -3,7 +3,7 @@
 # Run a command in gVisor, on a private view of this host's files and without a network.  A frozen sandbox is killed.
 # usage, as root: gvisor.sh COMMAND [ARG]...     (make check-gvisor; environment: RUNSC, GVISOR_PLATFORM)
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 limit=4h
 if ! unshare --net --pid --fork --mount-proc true; then
 	echo 'gvisor.sh: this needs root' >&2

@@ -5,7 +5,7 @@
 # ANALYZER=no leaves out clang's static analyzer, which takes most of the time.
 # Exits with 1 on a finding, a missing linter or missing history.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 options=("$@")
 BATCH=16 # files for one start of a linter
 read -ra compiler <<<"$COMPILE"

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# suite: tier=quick area=docs,build limit=120
+# suite: tier=quick area=docs,build limit=120 name=layers
 # What is forbidden in the source and its documents, read off the objects, the includes and the files.  Prints TAP.
 # Every rule is first tried on something that breaks it: a rule that finds nothing in that fails.
 set -u
-cd "$(dirname "$0")/.." || exit 1
+cd "$(dirname "$0")/../.." || exit 1
 export LC_ALL=C
 build=${NETFLOCK_BUILD:-build}
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/layers.XXXXXX")
@@ -275,7 +275,7 @@ printf '\twait\n' >"$tmp/wait.bats"
 check_finds "a wait for everybody is found" "$(waits "$tmp/wait.bats")"
 # A merge keeps both of two lines.
 repeated() { sed -nE 's/^([a-z-]+) +.*/\1/p' "$@" | sort | uniq -d; }
-check "every message in tests/messages.txt has a name of its own" "$(repeated tests/messages.txt)"
+check "every message in tests/cli/messages.txt has a name of its own" "$(repeated tests/cli/messages.txt)"
 printf 'busy  x\nbusy  y\n' >"$tmp/messages"
 check_finds "a name that stands there twice is found" "$(repeated "$tmp/messages")"
 check "no paths of one machine, no unfinished marks" "$(private_paths .)"

@@ -82,5 +82,6 @@ def find_entries():
         except ValueError as error:
             errors.append(f"{path.relative_to(ROOT)}: {error}; see tests/runner/header.py")
     counts = collections.Counter(entry.name for entry in entries)
-    errors += [f"{entry.path.relative_to(ROOT)}: another job is also named {entry.name}" for entry in entries if counts[entry.name] > 1]
+    errors += [f"{entry.path.relative_to(ROOT)}: another job is also named {entry.name}"
+               for entry in entries if counts[entry.name] > 1]
     return entries, errors

@@ -11,7 +11,7 @@ netflock follows cron, and croniter 1.3.5 does not in these cases, so only the m
   - croniter gives up on "0 0 29 2 *", and on "0 0 30 2 mon", which cron runs on the Mondays of February.
   - In "0 0 2,31 * *", croniter counts on to 31 February, and so passes over 2 March.
   - croniter has no rule for fixed-time jobs at a clock change, so it is asked only about zones without one.
-It also accepts much that cron refuses, such as "5/10" and "L", so tests/unit/base/test_schedule.c lists what is invalid.
+It also accepts much that cron refuses, such as "5/10" and "L", so unit/test_schedule lists what is invalid.
 """
 
 import bisect

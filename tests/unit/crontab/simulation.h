@@ -27,7 +27,7 @@ simulation_reset(int64_t wall_ms)
 	clock_booted_ms = MINUTE + wall_ms - STARTED_MS;
 }
 
-static int
+int
 wait_check(struct wait *w)
 {
 	int ready;

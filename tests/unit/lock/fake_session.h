@@ -38,7 +38,7 @@ fake_ready_at(const struct pollfd *fd)
 	return at;
 }
 
-static int
+int
 wait_check(struct wait *w)
 {
 	int ready = 0;

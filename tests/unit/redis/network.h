@@ -383,7 +383,7 @@ connect(int fd, const struct sockaddr *address, socklen_t len)
 	return -1;
 }
 
-static int
+int
 wait_check(struct wait *w)
 {
 	assert_true(w->timeout_ms >= 0);

@@ -63,7 +63,7 @@ end(int *fd)
 }
 
 /* Only sleeps reach it. */
-static int
+int
 wait_check(struct wait *w)
 {
 	const struct scene *s = world.scene;

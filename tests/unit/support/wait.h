@@ -30,7 +30,7 @@ struct wait {
  * Set the revents as of clock_now, and return how many descriptors are ready.
  * If that may change before the timeout, set w->next_event.
  */
-static int wait_check(struct wait *w);
+int wait_check(struct wait *w);
 
 /* The kernel's poll(2), in real time. */
 static inline int

@@ -73,7 +73,7 @@ plan_step(struct plan *p, const struct plan_event *event, int64_t now)
 	return t.actions[t.steps++];
 }
 
-static int
+int
 wait_check(struct wait *w)
 {
 	memcpy(t.fds, t.loop.fds, sizeof(t.fds));

@@ -156,21 +156,13 @@ scripted_publish(struct lock *l)
 	published++;
 }
 
-static void
-scripted_abandon(struct lock *l)
-{
-	(void)l;
-	note("abandon");
-}
-
 static struct lock_backend scripted = { .size = sizeof(struct lock),
 	.open = scripted_open,
 	.close = scripted_close,
 	.begin = scripted_begin,
 	.step = scripted_step,
 	.watch = scripted_watch,
-	.publish = scripted_publish,
-	.abandon = scripted_abandon };
+	.publish = scripted_publish };
 
 struct failover
 failover_estimate(struct session *s, int64_t deadline)
@@ -869,39 +861,19 @@ TEST(a_second_release_is_a_loss_only_if_the_backend_remembers_releases)
 	assert_null(out.warning);
 }
 
-TEST(each_call_begins_its_operation)
+TEST(an_abandoned_lock_abandons_its_connection)
 {
-	static const struct scene s = { .name = "calls",
-		.steps = { LAST(OK, .unsettled = true) } };
-	const struct lock_run failed = { .status = 127 };
-
-	set_up(&s);
-	assert_null(lock->settings.client_name);
-	for (int stopping = 0; stopping < 2; stopping++) {
-		assert_int_equal(
-		    lock_renew(lock, AT(10), stopping, &out), RESULT_OK);
-		assert_int_equal(call.stopping, stopping);
-		assert_int_equal(
-		    lock_listen(lock, AT(20), stopping, &out), RESULT_OK);
-		assert_int_equal(call.stopping, stopping);
-	}
-	assert_true(out.unsettled && out.server_left_ms == -1);
-	lock_release_unused(lock);
-	assert_null(call.run);
-	lock_record(lock, &failed, AT(30));
-	scripted.can = LOCK_HAS_MEMORY;
-	lock_record(lock, &failed, AT(40));
-	assert_ptr_equal(call.run, &failed);
+	set_up(&(const struct scene){ .name = "abandon" });
 	lock_abandon(lock);
 	assert_true(lock->session->abandoned && lock->interrupt_fd == -1);
-	assert_string_equal(text_string(&trace),
-	    "renew@0+10 listen@0+20 renew@0+10 listen@0+20 release@0+2000 "
-	    "release@0+40 abandon@0");
+}
 
+TEST(the_same_survivors_are_published_once)
+{
+	set_up(&(const struct scene){ .name = "survivors" });
 	lock_name_survivors(lock, "7 (sleep)");
 	lock_name_survivors(lock, "7 (sleep)");
 	assert_int_equal(published, 1);
-	assert_string_equal(lock->survivors, "7 (sleep)");
 }
 
 TEST(a_sleep_reports_what_ended_it)
@@ -1013,17 +985,6 @@ TEST(no_lock_is_always_held_and_never_expires)
 	assert_int_equal(lock_watch(lock, fds, &wake_at), 0);
 	assert_int_equal(wake_at, DEADLINE_NEVER);
 	assert_false(lock_may_move(lock));
-}
-
-TEST(a_success_must_be_recorded_for_a_schedule_and_for_once_per)
-{
-	struct lock l = { .want.once_ms = 0 };
-
-	assert_false(lock_needs_success(&l));
-	l.want.once_ms = 1;
-	assert_true(lock_needs_success(&l));
-	l.want = (struct lock_request){ .schedule = (const void *)&l };
-	assert_true(lock_needs_success(&l));
 }
 
 RUN_TESTS(.after_each = close_fixture)

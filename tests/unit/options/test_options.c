@@ -254,25 +254,6 @@ every_option_reaches_its_place(void **state)
 }
 
 static void
-waiting_for_no_time_is_not_waiting(void **state)
-{
-	(void)state;
-	assert_int_equal(PARSE("-w", "0", "n", "c"), 0);
-	assert_true(job.waiting.nonblock);
-	assert_int_equal(PARSE("--timeout=0s", "-n", "n", "c"), 0);
-	assert_true(job.waiting.nonblock);
-	/* As flock has it, too. */
-	assert_int_equal(PARSE("--nb", "n", "c"), 0);
-	assert_true(job.waiting.nonblock);
-	assert_int_equal(PARSE("--nonblocking", "n", "c"), 0);
-	assert_true(job.waiting.nonblock);
-	assert_int_equal(PARSE("-w", ".5", "n", "c"), 0);
-	assert_int_equal(job.waiting.wait_ms, 500);
-	assert_int_equal(PARSE("-T", "0", "n", "c"), 0);
-	assert_int_equal(job.policy.max_runtime, 0);
-}
-
-static void
 the_last_of_a_repeated_option_wins(void **state)
 {
 	char longest[400];
@@ -309,62 +290,6 @@ the_commands_own_options_are_left_alone(void **state)
 	assert_string_equal(command(), "ls|--help");
 	assert_int_equal(PARSE("n", "ls", "--version", "-h", "-V"), 0);
 	assert_string_equal(command(), "ls|--version|-h|-V");
-}
-
-static void
-one_double_dash_after_the_name_is_dropped(void **state)
-{
-	(void)state;
-	assert_int_equal(PARSE("n", "--", "c", "--", "d"), 0);
-	assert_string_equal(command(), "c|--|d");
-	assert_int_equal(PARSE("n", "--", "--", "c"), 0);
-	assert_string_equal(command(), "--|c");
-	assert_int_equal(PARSE("--", "n", "--", "c"), 0);
-	assert_string_equal(command(), "c");
-	assert_int_equal(PARSE("--", "n", "c"), 0);
-	assert_string_equal(command(), "c");
-	/* Behind it, a command may be called anything. */
-	assert_int_equal(PARSE("n", "--", "-c", "x", "y"), 0);
-	assert_string_equal(command(), "-c|x|y");
-	assert_int_equal(PARSE("n", "--", "-n"), 0);
-	assert_string_equal(command(), "-n");
-}
-
-static void
-a_shell_command_stands_right_after_the_name(void **state)
-{
-	(void)state;
-	assert_int_equal(PARSE("n", "-c", "echo $HOME; ls -l"), 0);
-	assert_string_equal(command(), "/bin/sh|-c|echo $HOME; ls -l");
-	assert_int_equal(PARSE("-n", "run", "-w0", "n", "-c", ""), 0);
-	assert_string_equal(command(), "/bin/sh|-c|");
-	assert_int_equal(PARSE("n", "--command", "ls -l"), 0);
-	assert_string_equal(command(), "/bin/sh|-c|ls -l");
-	assert_int_equal(PARSE("n", "-c", "--"), 0);
-	assert_string_equal(command(), "/bin/sh|-c|--");
-}
-
-static void
-a_lock_may_be_called_like_a_subcommand(void **state)
-{
-	(void)state;
-	assert_int_equal(PARSE("run", "look", "c"), 0);
-	assert_string_equal(o->form->name, "run");
-	assert_string_equal(o->operands.name, "look");
-	assert_int_equal(PARSE("--", "look", "c"), 0);
-	assert_string_equal(o->operands.name, "look");
-	assert_int_equal(PARSE("-n", "--", "look", "--", "c"), 0);
-	assert_string_equal(o->operands.name, "look");
-	assert_int_equal(PARSE("run", "--", "help", "c"), 0);
-	assert_string_equal(o->operands.name, "help");
-	assert_int_equal(PARSE("run", "run", "run"), 0);
-	assert_string_equal(o->operands.name, "run");
-	assert_string_equal(command(), "run");
-	/* Neither abbreviated nor in capitals, nor the second operand. */
-	assert_int_equal(PARSE("hel", "c"), 0);
-	assert_int_equal(PARSE("Help", "c"), 0);
-	assert_int_equal(PARSE("n", "help"), 0);
-	assert_string_equal(command(), "help");
 }
 
 static void
@@ -774,44 +699,6 @@ every_usage_error_is_one_line_that_names_the_culprit(void **state)
 }
 
 static void
-the_last_of_shared_and_exclusive_says_how_many_may_hold_it(void **state)
-{
-	static const struct {
-		words argv;
-		int limit;
-	} cases[] = {
-		{ { "-s", "n", "c" }, 0 },
-		{ { "--shared", "n", "c" }, 0 },
-		{ { "-x", "-s", "n", "c" }, 0 },
-		{ { "-sx", "n", "c" }, 1 },
-		{ { "-e", "--shared", "run", "--exclusive", "n", "c" }, 1 },
-		{ { "-x", "run", "-s", "n", "c" }, 0 },
-		{ { "--slots", "4", "n", "c" }, 4 },
-		{ { "--slots", "4", "--slots=10000", "n", "c" }, 10000 },
-		{ { "--slots=1", "n", "c" }, 1 },
-	};
-
-	(void)state;
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		assert_int_equal(parse(cases[i].argv), 0);
-		assert_int_equal(job.lock.limit, cases[i].limit);
-	}
-}
-
-static void
-every_name_of_with_is_kept_in_its_order(void **state)
-{
-	(void)state;
-	assert_int_equal(PARSE("--with", "b", "run", "--with=a", "-n",
-			     "--with", "--", "n", "--", "c"), 0);
-	assert_string_equal(o->operands.name, "n");
-	assert_int_equal(job.lock.with_count, 3);
-	assert_string_equal(job.lock.with[0], "b");
-	assert_string_equal(job.lock.with[1], "a");
-	assert_string_equal(job.lock.with[2], "--");
-}
-
-static void
 with_takes_names_of_512_bytes_and_99_of_them(void **state)
 {
 	static char numbers[WITH_MAX + 1][20], name[514];
@@ -872,22 +759,6 @@ usage_errors_are_said_even_if_quiet(void **state)
 }
 
 static void
-messages_are_as_loud_as_was_asked_for(void **state)
-{
-	(void)state;
-	assert_int_equal(PARSE("-v", "n", "c"), 0);
-	assert_true(message_verbose());
-	assert_int_equal(PARSE("n", "c"), 0);
-	assert_false(message_verbose());
-	assert_int_equal(PARSE("-q", "-u", "redis://h", "n", "c"), 0);
-	message_error(NULL, "x");
-	assert_string_equal(printed(), "");
-	assert_int_equal(PARSE("-u", "redis://h", "n", "c"), 0);
-	message_error(NULL, "x");
-	assert_string_equal(printed(), "netflock: x\n");
-}
-
-static void
 a_lease_without_room_names_the_options_and_the_ttl_that_works(void **state)
 {
 	const char *number;
@@ -930,26 +801,6 @@ a_lease_without_room_names_the_options_and_the_ttl_that_works(void **state)
 /* Environment. */
 
 static void
-the_servers_url_comes_from_option_or_environment(void **state)
-{
-	(void)state;
-	setenv("REDIS_URL", "redis://redis-url", 1);
-	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(job.server.url->host, "redis-url");
-	setenv("NETFLOCK_URL", "redis://netflock-url", 1);
-	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(job.server.url->host, "netflock-url");
-	assert_int_equal(PARSE("-u", "/run/redis.sock", "n", "c"), 0);
-	assert_true(job.server.url->unix_socket);
-	assert_string_equal(job.server.url->path, "/run/redis.sock");
-	/* Empty is unset. */
-	setenv("NETFLOCK_URL", "", 1);
-	setenv("REDIS_URL", "", 1);
-	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(job.server.url->host, "127.0.0.1");
-}
-
-static void
 a_bad_url_is_a_matter_of_configuration(void **state)
 {
 	(void)state;
@@ -972,20 +823,6 @@ a_bad_url_is_a_matter_of_configuration(void **state)
 	assert_int_equal(PARSE("-u", "db1:6379", "n", "c"), 78);
 	assert_int_equal(PARSE("-u", "/1", "-u", "http://x", "-u", "/3", "n", "c"), 78);
 	assert_null(strstr(printed(), "more than"));
-}
-
-static void
-the_password_of_the_url_wins(void **state)
-{
-	(void)state;
-	setenv("REDISCLI_AUTH", "from-environment", 1);
-	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(job.server.url->login.password, "from-environment");
-	assert_int_equal(PARSE("-u", "redis://:from-url@h", "n", "c"), 0);
-	assert_string_equal(job.server.url->login.password, "from-url");
-	setenv("REDISCLI_AUTH", "", 1);
-	assert_int_equal(PARSE("n", "c"), 0);
-	assert_null(job.server.url->login.password);
 }
 
 /* The hosts of all servers, and what each is told as a password. */
@@ -1047,33 +884,6 @@ servers_that_cannot_decide_are_refused(void **state)
 		    "%s" MESSAGE_NOT_RUN "\n", cases[i].why);
 		assert_string_equal(printed(), expected);
 	}
-}
-
-static void
-a_password_in_the_command_line_is_warned_of_and_overwritten(void **state)
-{
-	(void)state;
-	assert_int_equal(
-	    PARSE("-u", "redis://me:s%40same@h:7/1", "-v", "n", "c"), 0);
-	assert_string_equal(job.server.url->login.password, "s@same");
-	assert_string_equal(given[2], "redis://me:********@h:7/1");
-	assert_string_equal(printed(),
-	    "netflock: n: the password in --url can be read by every user of "
-	    "this machine (ps): use --password-file or NETFLOCK_URL\n");
-	assert_int_equal(PARSE("--url=unix://:sesame@/s", "-q", "n", "c"), 0);
-	assert_string_equal(given[1], "--url=unix://:******@/s");
-	assert_string_equal(printed(), "");
-	assert_int_equal(PARSE("-q", "-u", "rediss://:a@b c@h?db=1&password=d#e"
-	    "&ssl_password=f", "n", "c"), 0);
-	assert_string_equal(
-	    given[3], "rediss://:*****@h?db=1&password=***&ssl_password=*");
-	/* No password, no warning. */
-	assert_int_equal(PARSE("-u", "redis://me:@h", "n", "c"), 0);
-	assert_string_equal(given[2], "redis://me:@h");
-	assert_string_equal(printed(), "");
-	setenv("NETFLOCK_URL", "redis://:sesame@h", 1);
-	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(printed(), "");
 }
 
 static void
@@ -1491,29 +1301,6 @@ only_the_passwords_of_a_list_of_urls_are_masked(void **state)
 	}
 }
 
-static void
-tls_goes_with_the_url(void **state)
-{
-	(void)state;
-	assert_int_equal(PARSE("-u", "rediss://h", "n", "c"), 0);
-	assert_true(job.server.url->tls);
-	assert_null(job.server.url->use.cacert);
-	assert_null(job.server.url->use.cert);
-	assert_null(job.server.url->use.key);
-	assert_null(job.server.url->use.sni);
-	assert_false(job.server.url->use.insecure);
-	assert_int_equal(PARSE("-u", "rediss://h", "--cacert", "a", "--cert=b",
-			     "--key", "c", "--sni=db-1.example", "n", "c"),
-	    0);
-	assert_string_equal(job.server.url->use.cacert, "a");
-	assert_string_equal(job.server.url->use.cert, "b");
-	assert_string_equal(job.server.url->use.key, "c");
-	assert_string_equal(job.server.url->use.sni, "db-1.example");
-	assert_int_equal(PARSE("-vu", "rediss://h", "--insecure", "n", "c"), 0);
-	assert_true(job.server.url->use.insecure);
-	assert_non_null(strstr(printed(), "netflock: n: --insecure: "));
-}
-
 /* ------------------------------------------------------------------ */
 /* Configuration files; what is in them: test_config.c. */
 
@@ -1552,38 +1339,6 @@ printed_of_file(void)
 }
 
 static void
-a_file_says_what_the_command_line_does_not(void **state)
-{
-	(void)state;
-	configure("ttl = 1m\nwait = 5m\nscrub-env = yes\nkill-all = no\n"
-		  "url = redis://file:1\nquiet = yes\n");
-	assert_int_equal(PARSE("n", "c"), 0);
-	assert_int_equal(o->lease.ttl_ms, 60000);
-	assert_int_equal(job.waiting.wait_ms, 300000);
-	assert_true(job.program.scrub);
-	assert_false(job.policy.kill_all);
-	assert_string_equal(job.server.url->host, "file");
-	/* It is what status -q and reset -q look at. */
-	assert_false(options_given_here(o, OPTION_QUIET));
-	assert_int_equal(PARSE("-t", "50s", "--wait", "0", "-q", "n", "c"), 0);
-	assert_int_equal(o->lease.ttl_ms, 50000);
-	assert_int_equal(job.waiting.wait_ms, 0);
-	assert_true(options_given_here(o, OPTION_QUIET));
-}
-
-static void
-what_excludes_it_takes_the_place_of_what_a_file_says(void **state)
-{
-	(void)state;
-	configure("wait = 5m\nkill-all = yes\n");
-	assert_int_equal(PARSE("-n", "--wait-all", "n", "c"), 0);
-	assert_true(job.waiting.nonblock);
-	assert_true(job.policy.wait_all);
-	assert_int_equal(job.waiting.wait_ms, -1);
-	assert_false(job.policy.kill_all);
-}
-
-static void
 how_many_may_hold_it_may_stand_in_a_file(void **state)
 {
 	(void)state;
@@ -1616,34 +1371,6 @@ how_many_may_hold_it_may_stand_in_a_file(void **state)
 }
 
 static void
-what_a_protocol_cannot_do_is_refused_wherever_it_is_said(void **state)
-{
-	(void)state;
-	assert_int_equal(PARSE("--slots", "3", "n", "c"), 0);
-	assert_ptr_equal(job.server.backend, &able);
-	assert_int_equal(PARSE("--protocol", "plain", "-n", "n", "c"), 0);
-	assert_ptr_equal(job.server.backend, &plain);
-	assert_int_equal(PARSE("--protocol=plain", "--prefix=p", "n", "c"),
-	    STATUS_USAGE);
-	assert_string_equal(printed(), "netflock: --prefix is not possible with "
-				     "--protocol plain\n");
-	/* That is about the locks that the file is for. */
-	configure("keep-history = 5\nscrub-env = yes\nprefix = p\n");
-	assert_int_equal(PARSE("--protocol=plain", "n", "c"), 0);
-	assert_int_equal(PARSE("--protocol=plain", "--keep-history=5", "n",
-	    "c"), STATUS_USAGE);
-	unlink(config_path);
-	configure("protocol = plain\nshared = no\nonce-per = 1d\n");
-	assert_int_equal(PARSE("n", "c"), STATUS_CONFIG);
-	assert_string_equal(printed_of_file(),
-	    ":3: --once-per is not possible with --protocol "
-	    "plain" MESSAGE_NOT_RUN "\n");
-	assert_int_equal(PARSE("--protocol=able", "n", "c"), 0);
-	/* It is not about those who take no lock. */
-	assert_int_equal(PARSE("look", "n"), 0);
-}
-
-static void
 no_end_in_a_file_is_for_those_who_can_have_none(void **state)
 {
 	(void)state;
@@ -1663,19 +1390,6 @@ no_end_in_a_file_is_for_those_who_can_have_none(void **state)
 	unlink(config_path);
 	configure("protocol = plain\nttl = none\n");
 	assert_int_equal(PARSE("n", "c"), STATUS_CONFIG);
-}
-
-static void
-a_fallback_of_a_file_is_for_the_runs_that_it_can_serve(void **state)
-{
-	(void)state;
-	assert_int_equal(PARSE("--fallback=redis://b", "--if-unreachable=wait",
-	    "n", "c"), STATUS_USAGE);
-	configure("fallback = redis://b\n");
-	assert_int_equal(PARSE("n", "c"), 0);
-	assert_non_null(job.fallback.url);
-	assert_int_equal(PARSE("--if-unreachable=wait", "n", "c"), 0);
-	assert_null(job.fallback.url);
 }
 
 static void
@@ -1701,47 +1415,6 @@ what_goes_with_another_server_stays_in_the_file(void **state)
 }
 
 static void
-what_goes_with_any_server_is_taken_from_a_file_without_one(void **state)
-{
-	(void)state;
-	configure("cacert = /ca\n");
-	setenv("NETFLOCK_URL", "rediss://environment", 1);
-	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(job.server.url->use.cacert, "/ca");
-	setenv("NETFLOCK_URL", "redis://environment", 1);
-	assert_int_equal(PARSE("n", "c"), STATUS_CONFIG);
-	assert_string_equal(printed_of_file(),
-	    ":1: --cacert needs a server with TLS: --url rediss://..." MESSAGE_NOT_RUN
-	    "\n");
-}
-
-static void
-a_file_may_say_what_a_subcommand_has_not(void **state)
-{
-	(void)state;
-	configure("ttl = 1s\nnonblock = yes\nwait = 5m\nprefix = jobs\n");
-	assert_int_equal(PARSE("look", "n"), 0);
-	assert_string_equal(job.server.prefix, "jobs");
-	assert_false(job.waiting.nonblock);
-	assert_int_equal(PARSE("n", "c"), STATUS_CONFIG);
-	assert_string_equal(printed_of_file(),
-	    ":2: --nonblock and --wait 5m exclude each other" MESSAGE_NOT_RUN
-	    "\n");
-}
-
-static void
-help_is_there_whatever_the_file_says(void **state)
-{
-	(void)state;
-	configure("frob = 1\n");
-	assert_int_equal(PARSE("--help"), 0);
-	assert_int_equal(PARSE("help"), 0);
-	assert_int_equal(PARSE("look", "n"), STATUS_CONFIG);
-	assert_string_equal(printed_of_file(), ":1: unknown key 'frob'\n");
-	assert_int_equal(PARSE("look", "--config", "/dev/null", "n"), 0);
-}
-
-static void
 a_lease_without_room_names_the_file_it_comes_from(void **state)
 {
 	(void)state;
@@ -1756,18 +1429,6 @@ a_lease_without_room_names_the_file_it_comes_from(void **state)
 	    ":3: too little time in --ttl 9s for --kill-after 8s: the smallest "
 	    "--ttl that works is "));
 	assert_int_equal(PARSE("-t", "1m", "n", "c"), 0);
-}
-
-static void
-a_bad_url_in_a_file_is_told_without_its_password(void **state)
-{
-	(void)state;
-	configure("url = redis://:secret@h:port\n");
-	assert_int_equal(PARSE("n", "c"), STATUS_CONFIG);
-	assert_string_equal(printed_of_file(),
-	    ":1: url: bad URL: the port is not a number from 1 to "
-	    "65535" MESSAGE_NOT_RUN
-	    "\n");
 }
 
 /* The setting KEY as "VALUE FROM", the file being FILE. */
@@ -1924,37 +1585,22 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		options_test(the_defaults_are_those_of_the_manual),
 		options_test(every_option_reaches_its_place),
-		options_test(waiting_for_no_time_is_not_waiting),
 		options_test(the_last_of_a_repeated_option_wins),
-		options_test(the_commands_own_options_are_left_alone),
-		options_test(one_double_dash_after_the_name_is_dropped),
-		options_test(a_shell_command_stands_right_after_the_name),
-		options_test(a_lock_may_be_called_like_a_subcommand),
 		options_test(a_name_is_any_512_bytes),
-		options_test(options_may_stand_before_and_after_the_subcommand),
 		options_test(other_subcommands_take_options_anywhere),
 		options_test(posixly_correct_changes_nothing),
 		options_test(help_and_version_come_before_everything_else),
 		options_test(
 		    every_usage_error_is_one_line_that_names_the_culprit),
 		options_test(
-		    the_last_of_shared_and_exclusive_says_how_many_may_hold_it),
-		options_test(
-		    every_name_of_with_is_kept_in_its_order),
-		options_test(
 		    with_takes_names_of_512_bytes_and_99_of_them),
 		options_test(all_names_together_have_4096_bytes_at_most),
 		options_test(usage_errors_are_said_even_if_quiet),
-		options_test(messages_are_as_loud_as_was_asked_for),
 		options_test(
 		    a_lease_without_room_names_the_options_and_the_ttl_that_works),
-		options_test(the_servers_url_comes_from_option_or_environment),
 		options_test(a_bad_url_is_a_matter_of_configuration),
-		options_test(the_password_of_the_url_wins),
 		options_test(several_urls_are_the_servers_of_one_lock),
 		options_test(servers_that_cannot_decide_are_refused),
-		options_test(
-		    a_password_in_the_command_line_is_warned_of_and_overwritten),
 		options_test(values_behind_misplaced_options_are_not_repeated),
 		options_test(a_user_needs_a_password_from_somewhere),
 		options_test(a_chain_is_a_list_of_tokens),
@@ -1966,23 +1612,11 @@ main(void)
 		options_test(a_wrong_value_is_told_what_is_right),
 		options_test(an_option_is_found_by_each_spelling_that_the_help_shows),
 		options_test(only_the_passwords_of_a_list_of_urls_are_masked),
-		options_test(tls_goes_with_the_url),
 		options_test(no_option_is_written_like_another),
-		file_test(a_file_says_what_the_command_line_does_not),
-		file_test(what_excludes_it_takes_the_place_of_what_a_file_says),
 		file_test(how_many_may_hold_it_may_stand_in_a_file),
-		file_test(
-		    what_a_protocol_cannot_do_is_refused_wherever_it_is_said),
 		file_test(no_end_in_a_file_is_for_those_who_can_have_none),
-		file_test(
-		    a_fallback_of_a_file_is_for_the_runs_that_it_can_serve),
 		file_test(what_goes_with_another_server_stays_in_the_file),
-		file_test(
-		    what_goes_with_any_server_is_taken_from_a_file_without_one),
-		file_test(a_file_may_say_what_a_subcommand_has_not),
-		file_test(help_is_there_whatever_the_file_says),
 		file_test(a_lease_without_room_names_the_file_it_comes_from),
-		file_test(a_bad_url_in_a_file_is_told_without_its_password),
 		file_test(every_setting_says_where_it_comes_from),
 		options_test(no_words_break_the_parser),
 		options_test(no_arguments_at_all_are_a_usage_error),

@@ -31,7 +31,7 @@ static struct given {
 	struct signals_event signal; /* it is read once */
 	uint64_t early;
 	int told, main_status;
-	bool has_traps, main_ended, pings_fail;
+	bool pings_fail;
 	enum workload_report report;
 } given;
 static char calls[512];
@@ -74,8 +74,6 @@ census_begin(struct census *c, const struct loop *l)
 void
 census_sample(struct census *c)
 {
-	c->notes.has_traps = given.has_traps;
-	c->notes.job.running = !given.main_ended;
 	called("sample");
 }
 void

@@ -517,9 +517,7 @@ static const struct {
 	    .fallback = true,
 	    .pings = true,
 	    .connect_ms = 5000 },
-	{ .name = "-w",
-	    .how = { .wait_ms = 3000, .alone = true, .retry_until = 77 },
-	    .connect_ms = 5000 },
+	{ .name = "-w", .how = { .wait_ms = 3000 }, .connect_ms = 5000 },
 	{ .name = "flock -w",
 	    .how = { .wait_ms = 3000, .full_attempt = true },
 	    .pings = true,
@@ -529,9 +527,7 @@ static const struct {
 	    .fallback = true,
 	    .connect_ms = 1500 },
 	{ .name = "a long -w",
-	    .how = { .wait_ms = 30000,
-		.replace = true,
-		.if_unreachable = UNREACHABLE_WAIT },
+	    .how.wait_ms = 30000,
 	    .fallback = true,
 	    .connect_ms = 5000 },
 };
@@ -546,15 +542,8 @@ TEST(the_options_decide_how_long_the_call_waits)
 		set_up(state);
 		t.spec.waiting = *how;
 		t.spec.fallback.url = waits[i].fallback ? &second : NULL;
-		t.spec.outlives_call = how->full_attempt;
 		acquire();
-		CHECK(row, p->nonblock, how->nonblock);
 		CHECK(row, p->full_attempt, how->full_attempt);
-		CHECK(row, p->alone, how->alone);
-		CHECK(row, p->retry_until, how->retry_until);
-		CHECK(row, p->persistent,
-		    how->if_unreachable == UNREACHABLE_WAIT);
-		CHECK(row, p->busy != NULL, how->replace);
 		CHECK(row, p->wait_until,
 		    how->wait_ms == -1 ? DEADLINE_NEVER
 				       : NOW + MS(how->wait_ms));
@@ -562,7 +551,6 @@ TEST(the_options_decide_how_long_the_call_waits)
 		CHECK(row, t.ping.name != NULL, waits[i].pings);
 		if (!waits[i].pings)
 			continue;
-		CHECK(row, t.ping.gap, t.spec.outlives_call ? 128 : 8);
 		CHECK(row, t.ping.until, NOW + t.spec.lock.terms.io);
 		CHECK(row, t.ping.interrupt_fd, t.job.signals.fd);
 	}

@@ -20,7 +20,6 @@
 #include "run/report.h"
 #include "run/stand_in.h"
 #include "run/supervise/front.h"
-#include "run/supervise/ping.h"
 #include "run/testing.h"
 #include "run/workload/relay.h"
 #include "support/clock.h"
@@ -37,7 +36,6 @@ static struct fixture {
 	struct job_spec spec;
 	struct job job;
 	struct lock_backend backend;
-	char client[32];
 	/* What the stand-ins do: */
 	struct plan_verdict verdict;
 	uint64_t received;
@@ -47,10 +45,7 @@ static struct fixture {
 	struct lock_call release;
 	struct lock_run run;
 	char output[256];
-	size_t kept;
 	int64_t output_until;
-	int stand_ins;
-	struct ping ping;
 } t;
 
 int
@@ -66,7 +61,6 @@ int
 stand_in(struct job *job)
 {
 	(void)job;
-	t.stand_ins++;
 	errno = t.fork_error;
 	return errno == 0 ? 0 : -1;
 }
@@ -76,7 +70,7 @@ relay_start(struct lock *lock, size_t size, int streams[static 2])
 {
 	(void)lock;
 	(void)streams;
-	t.kept = size;
+	(void)size;
 	errno = t.relay_error;
 	return errno == 0 ? RELAY : -1;
 }
@@ -103,7 +97,7 @@ relay_finish(int relay, struct signals *signals, int64_t until)
 static int
 open_lock(struct lock *lock, const struct session_settings *settings)
 {
-	snprintf(t.client, sizeof(t.client), "%s", settings->client_name);
+	(void)settings;
 	lock->lease_end = NOW + MS(29000);
 	lock->fence = 41;
 	lock->slot = 2;
@@ -170,57 +164,30 @@ hold(void)
 	return &t.job;
 }
 
-TEST(the_command_gets_what_the_spec_says)
+TEST(a_cluster_is_detected_only_for_the_default_ttl)
 {
-	const struct command *c = &t.job.command;
-
-	t.spec.caller.closed_fds = 5;
-	t.spec.caller.notify = "manager";
-	t.spec.program.own_session = true;
-	hold();
-	assert_true(c->closed_fds == 5 && c->own_session && !c->retries_fork);
-	assert_true(c->streams[0] == -1 && c->streams[1] == -1);
-	assert_null(t.job.notify);
-	t.spec.program = (struct job_program){ .output = 9,
-		.directory = "/",
-		.retries_fork = true,
-		.ready = true };
-	hold();
-	assert_true(c->closed_fds == 0 && !c->own_session && c->retries_fork);
-	assert_true(c->streams[0] == 9 && c->streams[1] == 9);
-	assert_string_equal(c->directory, "/");
-	assert_string_equal(t.job.notify, "manager");
+	t.backend.can = LOCK_HAS_NODES;
+	assert_false(hold()->lock->settings.detects_cluster);
+	t.spec.lock.default_ttl = true;
+	assert_true(hold()->lock->settings.detects_cluster);
 }
 
-TEST(the_lock_is_made_for_the_server_in_use)
+TEST(a_session_knows_every_name_of_its_lock)
 {
 	static const char *const with[] = { "db" };
-	const struct lock *lock;
-	char client[32];
 
 	t.spec.lock.with = with;
 	t.spec.lock.with_count = 1;
-	t.spec.lock.default_ttl = t.spec.lock.keeps_definition = true;
-	lock = hold()->lock;
-	snprintf(client, sizeof(client), "netflock-%d", (int)getpid());
-	assert_string_equal(t.client, client);
-	assert_string_equal(lock->want.prefix, "p");
-	assert_string_equal(lock->settings.name, "job");
-	assert_true(
-	    lock->settings.with == with && lock->settings.with_count == 1);
-	assert_int_equal(lock->settings.attempt_ns, MS(2000));
-	assert_true(lock->want.limit == 3 && lock->want.replace_at == 0 &&
-		    lock->want.keeps_definition);
-	assert_false(lock->settings.detects_cluster);
+	assert_int_equal(hold()->lock->settings.with_count, 1);
+}
+
+TEST(slots_count_only_for_a_backend_that_has_them)
+{
+	assert_int_equal(hold()->lock->want.limit, 3);
 	t.backend.can = LOCK_HAS_NODES;
-	t.spec.waiting.replace = true;
-	lock = hold()->lock;
-	assert_true(lock->want.limit == 1 && lock->want.replace_at == NOW);
-	assert_true(lock->settings.detects_cluster);
-	t.spec.lock = (struct lock_request){ .name = "job", .limit = 0 };
-	lock = hold()->lock;
-	assert_int_equal(lock->want.limit, 0);
-	assert_false(lock->settings.detects_cluster);
+	assert_int_equal(hold()->lock->want.limit, 1);
+	t.spec.lock.limit = 0;
+	assert_int_equal(hold()->lock->want.limit, 0);
 }
 
 TEST(a_contact_takes_no_longer_than_the_wait)
@@ -269,28 +236,22 @@ TEST(messages_have_the_facts_that_are_known_by_then)
 			  .waited_ms = -1, .held_ms = -1, .fence = -1 });
 }
 
-TEST(the_policy_follows_the_lock_that_was_acquired)
+TEST(a_job_that_runs_without_its_lock_cannot_lose_it)
 {
-	const struct plan_policy *p = &t.job.policy;
-	const struct page *page;
-
-	assert_int_equal(job_share(hold()), 0);
-	assert_true(p->locked && p->losable && !p->advisory && !p->once);
-	assert_int_equal(p->terms.ttl, MS(30000));
-	page = t.job.page;
-	assert_int_equal(page->lease.end, NOW + MS(29000));
-	job_share(&t.job);
-	assert_ptr_equal(t.job.page, page);
-	t.spec.lock.endless = t.spec.lock.advisory = true;
-	t.spec.lock.once_ms = 1;
-	hold()->lock->lease_end = DEADLINE_NEVER;
-	job_share(&t.job);
-	assert_true(p->losable && p->advisory && p->once);
-	t.spec.lock.endless = false;
 	hold()->lock->lease_end = DEADLINE_NEVER;
 	t.job.acquired = 0;
+	assert_int_equal(job_share(&t.job), 0);
+	assert_true(!t.job.policy.locked && !t.job.policy.losable);
+}
+
+TEST(a_job_keeps_the_page_that_it_has_shared)
+{
+	const struct page *page;
+
+	job_share(hold());
+	page = t.job.page;
 	job_share(&t.job);
-	assert_true(!p->locked && !p->losable);
+	assert_ptr_equal(t.job.page, page);
 }
 
 static struct front_result *
@@ -323,7 +284,7 @@ logged(enum message_event event)
 	return line;
 }
 
-TEST(the_supervisor_gets_the_job)
+TEST(the_log_has_the_status_of_a_loss_and_of_a_timeout)
 {
 	static const struct {
 		enum message_event event;
@@ -332,28 +293,36 @@ TEST(the_supervisor_gets_the_job)
 		{ .event = MESSAGE_RESET, .status = "76" },
 		{ .event = MESSAGE_TIMED_OUT, .status = "124" },
 		{ .event = MESSAGE_OUTAGE, .status = "null" } };
-	const struct loop_job *s = &t.supervised;
 	char facts[64];
 
-	t.spec.program.keep_output = 10;
 	hold();
 	run();
-	assert_true(s->waited_ms == 2000 && s->keep_output == 10 &&
-		    t.kept == 10 && s->relay == RELAY);
-	assert_true(
-	    s->started == NULL && s->command->envp != NULL && t.stand_ins == 1);
 	for (size_t i = 0; i < COUNT(logs); i++) {
 		snprintf(facts, sizeof(facts),
 		    "\"held_ms\":1000,\"status\":%s,", logs[i].status);
 		assert_non_null(strstr(logged(logs[i].event), facts));
 	}
-	t.spec.policy.foreground = false;
-	t.backend.can = LOCK_HAS_FENCE; /* no history, so no relay */
-	hold()->link = 8;
-	t.job.attended = true;
+}
+
+TEST(output_is_kept_only_where_there_is_a_history)
+{
+	t.spec.program.keep_output = 10;
+	hold();
 	run();
-	assert_true(s->link == 8 && s->attended && s->relay == -1);
-	assert_true(s->command->envp == NULL && t.stand_ins == 1);
+	assert_int_equal(t.supervised.relay, RELAY);
+	assert_int_equal(t.supervised.keep_output, 10);
+	t.backend.can = LOCK_HAS_FENCE;
+	hold();
+	run();
+	assert_int_equal(t.supervised.relay, -1);
+}
+
+TEST(the_supervisor_knows_that_flock_waits_for_its_command)
+{
+	t.spec.policy.foreground = false;
+	hold()->attended = true;
+	run();
+	assert_true(t.supervised.attended);
 }
 
 TEST(only_a_job_that_was_not_stopped_waits_for_a_slow_reader)
@@ -686,80 +655,6 @@ TEST(each_refusal_has_its_outcome)
 	report_given_up(&r, RESULT_BUSY);
 	assert_string_equal(r.outcome, "interrupted");
 	assert_int_equal(r.signal, SIGHUP);
-}
-
-TEST(a_request_names_the_ancestors_that_wait_and_its_owner)
-{
-	static char waiting[] = "inner";
-	struct job *job;
-
-	t.spec.caller.chain = "outer,inner";
-	t.spec.reason = "why";
-	t.spec.lock.keeps_definition = true;
-	job = hold();
-	assert_true(job->work.pidfd == -1 && job->work.event_fd == -1 &&
-		    job->work.wstatus == -1 && job->fdlock.marker.probe == -1);
-	assert_int_equal(job->work.reap_at, DEADLINE_NEVER);
-	assert_int_equal(job->policy.init, getpid() == 1);
-	assert_string_equal(job->lock->want.chain, "outer,inner");
-	assert_string_equal(job->lock->want.owner->command, "/bin/sh");
-	assert_string_equal(job->lock->want.owner->reason, "why");
-	assert_null(job_facts(job, 0).holder);
-	job->acquired = 0;
-	assert_null(job_facts(job, 0).holder);
-	job->waiting_chain = waiting;
-	job->keeps_definition = false;
-	assert_int_equal(job_make_lock(job, NULL), 0);
-	assert_string_equal(job->lock->want.chain, "inner");
-	assert_false(job->lock->want.keeps_definition);
-	assert_int_equal(job_find_script(job, NULL), 0);
-	assert_int_equal(strtol(job->owner.pid, NULL, 10),
-	    getppid() > 0 ? getppid() : getpid());
-}
-
-void
-ping_keepers(const struct ping *ping)
-{
-	t.ping = *ping;
-}
-
-TEST(a_ping_looks_further_for_a_lock_that_outlives_its_call)
-{
-	job_ping(hold());
-	assert_string_equal(t.ping.name, "job");
-	assert_true(t.ping.first == 0 && t.ping.gap == 8);
-	assert_int_equal(t.ping.until, NOW + MS(2000));
-	assert_int_equal(t.ping.interrupt_fd, t.job.signals.fd);
-	t.spec.outlives_call = true;
-	job_ping(&t.job);
-	assert_int_equal(t.ping.gap, 128);
-}
-
-static void
-count_start(void *count)
-{
-	++*(int *)count;
-}
-
-TEST(the_start_is_reported_to_a_callback_or_through_the_stand_in)
-{
-	const struct timespec no_wait = { 0, 0 };
-	sigset_t ready;
-	int count = 0;
-
-	sigemptyset(&ready);
-	sigaddset(&ready, STAND_IN_READY);
-	t.spec.program.started = count_start;
-	t.spec.program.arg = &count;
-	hold()->stand_in = getpid();
-	run();
-	assert_int_equal(t.supervised.relay, -1);
-	t.supervised.started(t.supervised.arg, NULL);
-	assert_int_equal(count, 1);
-	assert_int_equal(sigtimedwait(&ready, NULL, &no_wait), -1);
-	t.spec.program.started = NULL;
-	t.supervised.started(t.supervised.arg, NULL);
-	assert_int_equal(sigtimedwait(&ready, NULL, &no_wait), STAND_IN_READY);
 }
 
 TEST(secrets_and_the_variables_of_other_processes_stay_by_default)

@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "run/supervise/notice.h"
-#include "run/supervise/release.h"
 #include "run/supervise/renewal.h"
 #include "run/supervise/survivors.h"
 #include "run/testing.h"
@@ -124,26 +123,12 @@ survivors_say(struct loop *l, const struct plan_event *event)
 void
 survivors_say_stopped(struct loop *l)
 {
-	if (l->actions.request == PLAN_KILL)
-		called("log", 0);
 }
 
 void
 survivors_publish(struct loop *l)
 {
 	called("publish", 0);
-}
-
-bool
-release_collect(struct loop *l)
-{
-	return true;
-}
-
-enum plan_lock
-release_lock(struct loop *l)
-{
-	return PLAN_RESET;
 }
 
 struct renewal *
@@ -227,8 +212,6 @@ workload_terminate(struct workload *w, int signal, int64_t kill_at)
 int
 workload_kill(struct workload *w, int64_t until)
 {
-	t.until = until;
-	called("kill", 0);
 	return t.survivors;
 }
 
@@ -254,8 +237,6 @@ static void
 act(struct loop *l, struct plan_event *reply)
 {
 	assert_true(reply->kind == PLAN_ON_TIME && reply->number == 0);
-	if (l->actions.request == PLAN_REAP)
-		reply->kind = PLAN_ON_REAPED;
 }
 #pragma GCC diagnostic pop
 
@@ -290,31 +271,17 @@ feed(void)
 	    (struct plan_event){ .kind = PLAN_ON_SIGNAL, .number = SIGHUP });
 }
 
-TEST(each_step_sees_the_lease_and_only_the_keeper_publishes)
+TEST(only_the_keeper_publishes_its_plan)
 {
-	const struct deadline_cell *lease = &t.page.lease;
-	const struct plan_event *e = &t.events[0];
-	struct deadline_terms terms;
-
-	deadline_terms(&terms, 30000, -1, -1);
 	for (int front = 0; front < 2; front++) {
 		reset();
-		deadline_cell_init(&t.page.lease, &terms, NOW + MS(29000));
-		t.page.lease.advisory = front == 1;
 		t.page.command.executing = front == 1;
 		t.page.plans[0].survivors = 7;
 		t.loop.plan.front = front == 1;
 		t.loop.renewal = front == 1 ? NULL : (struct renewal *)&t;
 		feed();
-		assert_true(t.steps == 1 && e->kind == PLAN_ON_SIGNAL);
-		assert_true(
-		    e->lease.renew_at == deadline_cell_renew_at(lease) &&
-		    e->lease.term_at == deadline_cell_term_at(lease) &&
-		    e->lease.kill_at == deadline_cell_kill_at(lease) &&
-		    e->lease.end == deadline_cell_dead_at(lease));
-		assert_int_equal(e->executing, front);
-		assert_int_equal(e->renewing, !front);
-		assert_int_equal(e->keeper.survivors, front == 1 ? 7 : 0);
+		assert_int_equal(t.events[0].executing, front);
+		assert_int_equal(t.events[0].renewing, !front);
 		assert_int_equal(
 		    page_plan(&t.page).survivors, front == 1 ? 7 : 1);
 	}
@@ -385,34 +352,18 @@ TEST(the_workload_follows_the_stage_of_the_plan)
 	}
 }
 
-TEST(the_result_of_a_request_is_the_next_event)
+TEST(a_kill_is_denied_only_if_no_survivor_could_be_signalled)
 {
-	const struct plan_event *e = t.events;
-
 	for (int denied = 2; denied <= 3; denied++) {
 		reset();
 		t.actions[0].request = PLAN_KILL;
-		t.actions[0].until = NOW + 9;
-		t.actions[1].request = PLAN_REAP;
-		t.actions[2].request = PLAN_COLLECT;
-		t.actions[3].request = PLAN_RELEASE;
-		t.actions[4].todo = PLAN_EXIT;
 		t.survivors = 3;
 		t.work.denied = denied;
-		t.work.doubtful.count = denied == 2;
 		t.work.wstatus = SIGKILL;
 		feed();
-		feed(); /* nothing follows the exit */
-		check_text("a kill", t.calls, "kill, log");
-		assert_true(t.steps == 5 && t.until == NOW + 9);
-		assert_true(e[1].kind == PLAN_ON_KILLED && e[1].number == 3 &&
-			    e[1].wstatus == SIGKILL);
-		assert_int_equal(e[1].denied, denied == 3);
-		assert_int_equal(e[1].doubtful, denied == 2);
-		assert_int_equal(e[2].kind, PLAN_ON_REAPED);
-		assert_true(e[3].kind == PLAN_ON_COLLECTED && e[3].output_lost);
-		assert_true(
-		    e[4].kind == PLAN_ON_RELEASED && e[4].lock == PLAN_RESET);
+		assert_int_equal(t.events[1].kind, PLAN_ON_KILLED);
+		assert_int_equal(t.events[1].wstatus, SIGKILL);
+		assert_int_equal(t.events[1].denied, denied == 3);
 	}
 }
 

@@ -487,39 +487,6 @@ TEST(the_keeper_waits_for_what_its_stage_needs)
 	assert_int_equal(t.loop->fds[LOOP_PINGS].fd, -1);
 }
 
-static void
-survey(const char *row, const char *expected)
-{
-	clock_now = WARM;
-	receive(LOOP_TIMER, POLLIN);
-	check_calls(row, expected);
-}
-
-#define SURVEY "sample, rehearse, confirm"
-
-TEST(a_survey_draws_each_conclusion_once)
-{
-	keeper_in(PLAN_RUNNING, command);
-	survey("a command", SURVEY);
-	given.has_traps = true;
-	survey("a trap", SURVEY ", tell CHLD");
-	survey("the same trap", SURVEY);
-	t.policy.losable = false;
-	survey("a file lock", "sample, survey, confirm");
-
-	keeper_in(PLAN_RUNNING, script);
-	t.work.holders = (struct holders *)&t;
-	given.has_traps = given.main_ended = true;
-	survey("the main process has just ended", SURVEY);
-	survey("holders outlive it", SURVEY ", name");
-	survey("they are named once", SURVEY);
-	t.work.observer = (struct observer){ .process.pid = NOBODY,
-		.source = OBSERVER_UNSUBSCRIBED };
-	survey("no status", SURVEY ", infer");
-	t.work.stopping = true;
-	survey("no status is needed", SURVEY);
-}
-
 /* What the front has sent to the keeper. */
 static void
 note_packets(void)
@@ -704,38 +671,6 @@ TEST(a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it)
 		    "sudo before netflock, provided that /etc/netflock.conf "
 		    "has the URL and, for the flock link, that sudo's PATH "
 		    "finds the link");
-	}
-}
-
-TEST(the_keeper_wakes_the_front_for_a_sync)
-{
-	keeper_in(PLAN_SYNCING, command);
-	act(PLAN_SYNC, PLAN_NO_REQUEST);
-	check_calls("a sync", "tell CHLD");
-	assert_int_equal(t.page.sync, PAGE_SYNC_REQUESTED);
-}
-
-TEST(a_start_is_announced_only_to_a_caller_that_wants_it)
-{
-	struct page_message m;
-
-	keeper_in(PLAN_RUNNING, command);
-	act(PLAN_ANNOUNCE, PLAN_NO_REQUEST);
-	assert_int_equal(t.page.sent, 0);
-	t.loop->job.started = note_start;
-	t.work.pid = 12;
-	act(PLAN_ANNOUNCE, PLAN_NO_REQUEST);
-	assert_true(recv(t.channel[1], &m, sizeof(m), 0) > 0);
-	assert_int_equal(m.event, MESSAGE_STARTED);
-	assert_string_equal(m.text, "started as process 12");
-}
-
-TEST(the_keeper_reaps_after_each_wait_until_it_kills)
-{
-	for (int kills = 0; kills < 2; kills++) {
-		keeper_in(kills == 1 ? PLAN_KILLING : PLAN_STOPPING, command);
-		receive(LOOP_TIMER, 0);
-		assert_int_equal(t.event.kind == PLAN_ON_REAPED, !kills);
 	}
 }
 

@@ -53,6 +53,8 @@ test_register(struct CMUnitTest test)
 static inline int
 test_run_all(struct test_hooks hooks)
 {
+	if (test_registry.count == 0) /* the constructors have not run */
+		return EXIT_FAILURE;
 	for (size_t i = 0; i < test_registry.count; i++) {
 		test_registry.tests[i].setup_func = hooks.before_each;
 		test_registry.tests[i].teardown_func = hooks.after_each;

@@ -19,6 +19,8 @@ unit_flags = -iquote tests/unit -Isrc -pie -Wl,-z,muldefs $(LDFLAGS) $(if $(fat)
 # Only the simulation of the plan runs long enough to repay optimisation.  Fortified functions need at least -Og.
 $B/unit/%: %.c $B/libnetflock.a | $B/unit
 	$(compile) $(if $(filter test_plan,$*),,-Og) $(unit_flags) -o $@ $< $B/libnetflock.a $(pkg_libs) -lcmocka -ldl -lrt
+# The dependencies of an earlier build may name a source that has moved.
+tests/unit/%.c: ;
 $B/targets/%: tests/fuzz/fuzz_%.c tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz/replay.c $B/libnetflock.a | $B/targets
 	$(compile) -Isrc -MF $@.d -o $@ $< tests/fuzz/fuzz.c $(driver) -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs)
 $B/faulty-netflock: tests/sanitizers/fault.c $B/obj/main.o $B/libnetflock.a

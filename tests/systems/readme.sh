@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
 # Runs the commands of README.md as an ordinary user with sudo, in fresh Debian systems.  Needs root and a Debian mirror.
+# The quick tests also run without user namespaces, and as root in an emulated container.  The logs are in build/readme.
 # usage: readme.sh VERSION     (make check-readme; environment: RELEASES, by default 'bookworm trixie'; see tools/systems.bash)
 # shellcheck disable=SC2317,SC2016  # the steps are called by name; text for other shells
 set -u

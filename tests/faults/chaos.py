@@ -3,7 +3,8 @@
 # suite: tier=quick area=supervisor,protocol limit=420 plain-only short='--seconds 11'
 """Twelve contenders on four locks, while whoever holds one is stopped, killed, cut off or robbed (TAP).
 
-usage: chaos.py [--backend NAME] [--seconds S] [--seed N] [--only SCENE]...       (also: CHAOS_BACKEND, CHAOS_SECONDS, TEST_SEED)
+usage: chaos.py [--backend NAME] [--seconds S] [--seed N] [--only SCENE]... [--fault NAME]
+       (also: CHAOS_BACKEND, CHAOS_SECONDS, TEST_SEED)
 
 The scenes, one after the other, each with a private server behind a proxy of its own:
 
@@ -653,6 +654,7 @@ def main():
     parser.add_argument("--seconds", type=float, default=float(os.environ.get("CHAOS_SECONDS") or 66))
     parser.add_argument("--seed", type=int, default=int(os.environ.get("TEST_SEED") or random.SystemRandom().randrange(1 << 31)))
     parser.add_argument("--only", action="append", choices=[s.name for s in SCENES])
+    parser.add_argument("--fault", choices=sorted({*SAFE, *FORGETFUL}), metavar="NAME", help="no other fault than this one")
     options = parser.parse_args()
     for variable in [v for v in os.environ if v.startswith("NETFLOCK_") or v in ("REDIS_URL", "REDISCLI_AUTH")]:
         if variable not in ("NETFLOCK_JOB", "NETFLOCK_CONFIG"):
@@ -663,6 +665,8 @@ def main():
     for sentence, good in checker.self_test():
         tap.check(good, sentence)
     scenes = [s for s in SCENES if not options.only or s.name in options.only]
+    if options.fault:
+        scenes = [s._replace(faults=[options.fault]) for s in scenes if options.fault in s.faults]
     share = sum(s.share for s in scenes)
     rounds = math.ceil(options.seconds / ROUND)
     for n in range(rounds):

@@ -199,7 +199,7 @@ def passes(test, program, directory, limit):
         status, text = run([program.unit(test[5:])], program, directory, limit)
         lines = [line for line in text.splitlines() if "FAILED" in line or line.startswith("not ok")]
     elif kind.startswith("chaos "):
-        _, text = run(["python3", "tests/faults/chaos.py", *CHAOS.split(), kind[6:]], program, directory, limit)
+        _, text = run(["python3", "tests/faults/chaos.py", *f"{CHAOS} {kind[6:]}".split()], program, directory, limit)
         lines = [line for line in text.splitlines() if line.startswith("not ok") and name in line]
         status = 1 if lines else 0 if re.search(r"^1\.\.", text, re.MULTILINE) else -1
     else:

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=supervisor plain-only
+# suite: tier=ci area=supervisor plain-only early
 # The keeper's main thread hangs in a system call, while its renewal goes on.  hung_mount.bats has real causes for that.
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031,SC2016,SC2086
 load ../cli/common

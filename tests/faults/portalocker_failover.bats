@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=backends,connection
+# suite: tier=full area=backends,connection early
 # --protocol portalocker in a planned failover.  Its locks are subscriptions, which stay behind on the old master.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2016
 load ../cli/common

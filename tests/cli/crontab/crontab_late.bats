@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=crontab
+# suite: tier=ci area=crontab early
 # --crontab: a run that ends during an outage reports its result afterwards (rules.md: a late result).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086,SC2119
 load ../common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=crontab limit=600
+# suite: tier=ci area=crontab limit=600 early
 # --crontab: a host keeps the crontab during a long edit, but only while it makes progress.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load ../common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=crontab limit=400
+# suite: tier=ci area=crontab limit=400 early
 # --crontab: a pass keeps trying while a job may be due (rules.md: a short outage).
 # These tests need the default timeouts.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119

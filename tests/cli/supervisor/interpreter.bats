@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=supervisor sanitized
+# suite: tier=ci area=supervisor sanitized early
 # shellcheck shell=bash disable=SC2154,SC2016,SC2030,SC2031
 # A command with an unusable interpreter must not acquire its lock, because other hosts would skip the job meanwhile.
 

@@ -139,7 +139,7 @@ def run(words, program, directory, limit):
     mark = f"MUTANT={os.getpid()}.{time.time_ns()}"
     temporary = tempfile.mkdtemp(prefix="m", dir=directory)
     environment = dict(os.environ, NETFLOCK=program.netflock, TMPDIR=temporary, PATIENCE="8", PYTHONDONTWRITEBYTECODE="1")
-    environment.update([mark.split("="), ("NETFLOCK_CONFIG", "/dev/null")])
+    environment.update([mark.split("=")])
     with open(os.path.join(temporary, "log"), "w+", encoding="utf-8", errors="replace") as log:
         child = spawn(words, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, stdout=log, start_new_session=True)
         try:

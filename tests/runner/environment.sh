@@ -21,3 +21,4 @@ if [ -n "${BASH_VERSION:-}" ]; then export -n BASHOPTS SHELLOPTS; else unset BAS
 
 # The user's own server and configuration.
 unset NETFLOCK_CHAIN NETFLOCK_URL REDIS_URL REDISCLI_AUTH
+export NETFLOCK_CONFIG=/dev/null

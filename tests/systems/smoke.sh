@@ -11,7 +11,7 @@ set -u
 netflock=$1
 tmp=$(mktemp -d) || exit
 trap 'rm -rf "$tmp"' EXIT
-export NETFLOCK_CONFIG=/dev/null NETFLOCK_URL="${2:-file:$tmp}"
+export NETFLOCK_URL="${2:-file:$tmp}"
 
 # expect TITLE STATUS TEXT ARG...: netflock ends with STATUS, and has printed TEXT.
 expect() {

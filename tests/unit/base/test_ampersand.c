@@ -37,7 +37,7 @@ static const struct {
 
 TEST(only_an_operator_is_found)
 {
-	for (size_t i = 0; i < sizeof(scripts) / sizeof(*scripts); i++) {
+	for (size_t i = 0; i < COUNT(scripts); i++) {
 		const char *found = ampersand_find(scripts[i].script);
 
 		if ((found == NULL) != (scripts[i].found == NULL))

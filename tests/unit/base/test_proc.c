@@ -111,7 +111,7 @@ TEST(only_a_wait_for_a_child_counts_as_one)
 		{ "do_epoll_wait", PROC_AWAITS_OTHER },
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+	for (size_t i = 0; i < COUNT(cases); i++)
 		if (proc_sleep_in(cases[i].wchan) != cases[i].sleep)
 			fail_msg("%s", cases[i].wchan);
 }

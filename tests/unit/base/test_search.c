@@ -171,7 +171,7 @@ write_jobs(void)
 	static const char *const directories[] = { "good", "plain", "broken",
 		"other", "folder", "folder/job" };
 
-	for (size_t i = 0; i < sizeof(directories) / sizeof(*directories); i++)
+	for (size_t i = 0; i < COUNT(directories); i++)
 		assert_int_equal(mkdir(directories[i], 0700), 0);
 	scratch_write("good/job", 0700, "exit");
 	scratch_write("plain/job", 0600, "exit");

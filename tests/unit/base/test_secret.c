@@ -64,7 +64,7 @@ TEST(only_a_byte_order_mark_and_one_line_end_are_removed)
 		{ "a\rb\r", "a\rb\r" },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		char *password = read_password(rows[i][0], strlen(rows[i][0]));
 
 		assert_non_null(password);
@@ -200,7 +200,7 @@ TEST(a_file_must_have_the_right_owner_and_be_closed_to_others)
 	const gid_t gid = getegid();
 
 	assert_int_equal(chmod(".", 0711), 0);
-	for (size_t i = 0; i < sizeof(accesses) / sizeof(*accesses); i++) {
+	for (size_t i = 0; i < COUNT(accesses); i++) {
 		const struct access *a = &accesses[i];
 		bool is_about_group = (a->mode & S_IRWXG) != 0;
 
@@ -361,7 +361,7 @@ TEST(pipes_and_descriptors_are_streams_and_have_no_stamp)
 
 	assert_int_equal(mkfifo("pipe", 0600), 0);
 	scratch_write("f", 0600, "a");
-	for (size_t i = 0; i < sizeof(streams) / sizeof(*streams); i++) {
+	for (size_t i = 0; i < COUNT(streams); i++) {
 		assert_true(stamp_is_stream(streams[i]));
 		assert_false(stamp_refresh(&stamp, streams[i]));
 	}

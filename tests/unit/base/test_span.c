@@ -210,7 +210,7 @@ TEST(every_signal_is_known_by_its_name)
 		SIGNAL(VTALRM), SIGNAL(PROF), SIGNAL(WINCH), SIGNAL(IO),
 		SIGNAL(PWR), SIGNAL(SYS) };
 
-	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++) {
+	for (size_t i = 0; i < COUNT(all); i++) {
 		assert_int_equal(signal_number(all[i].name), all[i].number);
 		assert_string_equal(signal_name(all[i].number), all[i].name);
 	}

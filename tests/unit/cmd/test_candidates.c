@@ -102,7 +102,7 @@ static const struct {
 
 TEST(only_the_closest_locks_are_suggested)
 {
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct candidates c = { .typed = cases[i].typed,
 			.resolved = cases[i].resolved,
 			.is_known = cases[i].is_known };

@@ -86,8 +86,7 @@ handover_wait(struct passes *all, int64_t until)
 	else if (!all->client.call->loop || c->ended_by != 0)
 		text_put(&c->results, --busy_waits == 0 ? "+0 a\n" : "");
 	else if (current->wakes_ms[waits] != 0)
-		clock_booted_ms =
-		    MINUTE + current->wakes_ms[waits++] - STARTED_MS;
+		simulation_set_wall(current->wakes_ms[waits++]);
 	else
 		c->ended_by = SIGTERM;
 }

@@ -64,7 +64,7 @@ static const struct {
 
 TEST(only_hosts_that_are_up_break_a_crontab)
 {
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct roster_host hosts[3];
 		const struct roster roster = { .now = NOW,
 			.hosts = hosts,
@@ -95,7 +95,7 @@ TEST(variables_are_compared_only_for_the_same_lines)
 		{ .other = { .variables = 2 } },
 	};
 
-	for (size_t i = 0; i < sizeof(pairs) / sizeof(*pairs); i++) {
+	for (size_t i = 0; i < COUNT(pairs); i++) {
 		struct roster_host hosts[] = { pairs[i].other,
 			UP(.version = "a.0", .variables = 1), pairs[i].other };
 
@@ -128,7 +128,7 @@ TEST(a_clock_is_off_from_90_seconds_on)
 		{ .host = { .clock = HOUR } },
 	};
 
-	for (size_t i = 0; i < sizeof(clocks) / sizeof(*clocks); i++)
+	for (size_t i = 0; i < COUNT(clocks); i++)
 		assert_int_equal(
 		    fleet_clock_minutes(&clocks[i].host), clocks[i].minutes);
 }

@@ -81,7 +81,7 @@ TEST(the_words_choose_the_form)
 		{ "netflock --version 0", "help" },
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		parse(cases[i].line);
 		assert_string_equal(options_form(o)->name, cases[i].form);
 	}
@@ -133,7 +133,7 @@ TEST(a_schedule_changes_the_defaults)
 	struct job_spec job;
 	char line[100];
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		snprintf(line, sizeof(line), "netflock %s job true",
 		    cases[i].options);
 		parse(line);
@@ -195,10 +195,10 @@ TEST(a_name_is_surely_a_pattern_unless_it_looks_like_a_subscript)
 	static const char *const doubtful[] = { "cache[eu]", "a[", "[a",
 		"a[1-23]" };
 
-	for (size_t i = 0; i < sizeof(sure) / sizeof(*sure); i++)
+	for (size_t i = 0; i < COUNT(sure); i++)
 		assert_true(
 		    cmd_is_glob(sure[i]) && cmd_is_surely_glob(sure[i]));
-	for (size_t i = 0; i < sizeof(doubtful) / sizeof(*doubtful); i++) {
+	for (size_t i = 0; i < COUNT(doubtful); i++) {
 		assert_true(cmd_is_glob(doubtful[i]));
 		assert_false(cmd_is_surely_glob(doubtful[i]));
 	}

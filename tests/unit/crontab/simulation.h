@@ -18,13 +18,19 @@ static struct simulation {
 	bool (*expects_event)(int timeout_ms);
 } simulation;
 
-/* Start again, with the wall clock at WALL_MS after MINUTE. */
+/* Step the wall clock, as if it had been WALL_MS after MINUTE at the start. */
+static inline void
+simulation_set_wall(int64_t wall_ms)
+{
+	clock_booted_ms = MINUTE + wall_ms - STARTED_MS;
+}
+
 static inline void
 simulation_reset(int64_t wall_ms)
 {
 	simulation = (struct simulation){ 0 };
 	set_elapsed_ms(0);
-	clock_booted_ms = MINUTE + wall_ms - STARTED_MS;
+	simulation_set_wall(wall_ms);
 }
 
 int

@@ -33,7 +33,7 @@ TEST(beginning_gap_and_end_add_up_to_the_output)
 {
 	static const size_t widths[] = { 1, 7, 20, 100000 };
 
-	for (size_t i = 0; i < sizeof(widths) / sizeof(*widths); i++) {
+	for (size_t i = 0; i < COUNT(widths); i++) {
 		struct body b = { 0 };
 		struct text all = { 0 };
 
@@ -66,7 +66,7 @@ TEST(a_body_is_split_after_a_line_unless_that_halves_it)
 		{ .text = "abcd", .limit = 8, .split = 4 },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct body b = { 0 };
 
 		text_put(&b.text, rows[i].text);

@@ -16,9 +16,9 @@ TEST(a_pattern_covers_a_crontab_if_it_matches_every_possible_job)
 		"shop/??*", "shop/x*", "*x", "*x*", "shop/[!a]*", "shop/\\*",
 		"shop/*/*", "shops*" };
 
-	for (size_t i = 0; i < sizeof(whole) / sizeof(*whole); i++)
+	for (size_t i = 0; i < COUNT(whole); i++)
 		assert_true(target_covers(whole[i], "shop/"));
-	for (size_t i = 0; i < sizeof(partial) / sizeof(*partial); i++)
+	for (size_t i = 0; i < COUNT(partial); i++)
 		assert_false(target_covers(partial[i], "shop/"));
 	assert_false(target_covers("*", "shop"));
 }
@@ -63,7 +63,7 @@ TEST(a_user_is_the_same_by_id_or_by_name)
 		    "root" },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct roster r = { .hosts = rows[i].hosts,
 			.host_count = 2 };
 		const char *other = rerun_other_user(&r, &self);

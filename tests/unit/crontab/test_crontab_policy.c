@@ -43,7 +43,7 @@ static const struct row {
 
 TEST(as_cron_overrides_the_configuration_but_not_the_command_line)
 {
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct row *row = &rows[i];
 		const struct job_spec given = { .policy.warn_only = true,
 			.lock = { .limit = 3,

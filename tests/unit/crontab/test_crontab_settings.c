@@ -154,7 +154,7 @@ TEST(the_command_line_limits_the_overlap_of_a_plain_job)
 		.forms = forms, .form = forms, .argc = 4, .argv = argv
 	};
 
-	for (size_t i = 0; i < sizeof(line_cases) / sizeof(*line_cases); i++) {
+	for (size_t i = 0; i < COUNT(line_cases); i++) {
 		const struct line_case *row = &line_cases[i];
 		const struct settings *s;
 		struct settings_pool *own;

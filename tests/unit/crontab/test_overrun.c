@@ -22,7 +22,7 @@ TEST(only_an_unintended_loss_is_reported)
 		{ { .last_chance = true, .as_cron = true }, false },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+	for (size_t i = 0; i < COUNT(rows); i++)
 		assert_int_equal(
 		    overrun_is_reported(&rows[i].facts), rows[i].reported);
 }
@@ -48,7 +48,7 @@ TEST(a_due_time_expires_with_its_grace_or_at_the_next_one)
 	struct schedule s;
 
 	assert_int_equal(zone_find(&s.zone, "UTC", NULL), 0);
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct due_terms terms = { .grace_ms = 5 * DUE_MINUTE,
 			.outage = rows[i].outage };
 		struct due d = { .terms = &terms, .time = midnight };

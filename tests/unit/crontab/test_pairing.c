@@ -56,7 +56,7 @@ static const struct row {
 
 TEST(only_another_program_that_prevents_a_start_counts)
 {
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct pairing_facts f = rows[i].facts;
 
 		f.due = HOUR;

@@ -61,7 +61,7 @@ TEST(room_is_kept_for_the_new_job_and_those_that_grow)
 		{ .jobs = 50, .growing = 3, .reserve = 40 },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+	for (size_t i = 0; i < COUNT(rows); i++)
 		assert_int_equal(room_reserve(rows[i].jobs, rows[i].growing),
 		    rows[i].reserve);
 }
@@ -94,7 +94,7 @@ TEST(the_limit_of_each_ancestor_of_the_cgroup_counts)
 		{ .groups = "", .limited = V2 },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		host = (struct host){ .groups = rows[i].groups,
 			.limited = rows[i].limited };
 		assert_int_equal(room_fork(9), 1);

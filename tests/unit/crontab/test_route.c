@@ -36,7 +36,7 @@ TEST(a_loop_logs_unless_a_recipient_gets_the_mail)
 		    mailed },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct route route = route_choose(&rows[i].facts);
 
 		assert_int_equal(route.mails, rows[i].route.mails);

@@ -62,7 +62,7 @@ check_row(const struct row *row)
 
 TEST(a_failover_that_endangers_jobs_is_a_warning)
 {
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+	for (size_t i = 0; i < COUNT(rows); i++)
 		check_row(&rows[i]);
 }
 

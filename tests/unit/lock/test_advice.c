@@ -32,7 +32,7 @@ TEST(a_call_is_quoted_for_a_shell)
 {
 	char call[ADVICE_SIZE];
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+	for (size_t i = 0; i < COUNT(cases); i++)
 		assert_string_equal(advice_command(call, &cases[i].server,
 					"reset", cases[i].name),
 		    cases[i].call);

@@ -18,7 +18,7 @@ TEST(an_opener_is_a_holder_unless_it_cannot_be_one)
 		{ { .excluded = true, .is_netflock = true }, .waits = true },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+	for (size_t i = 0; i < COUNT(rows); i++)
 		assert_int_equal(
 		    file_openers_is_waiter(&rows[i].opener), rows[i].waits);
 }

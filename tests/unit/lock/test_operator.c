@@ -416,7 +416,7 @@ TEST(a_cursor_that_is_no_number_or_stands_still_is_refused)
 	struct nodes nodes = { .count = 1 };
 	struct operator_walk walk = { .cursor = "17", .nodes = &nodes };
 
-	for (size_t i = 0; i < sizeof(cursors) / sizeof(*cursors); i++) {
+	for (size_t i = 0; i < COUNT(cursors); i++) {
 		assert_int_equal(advance(&walk, cursors[i]), RESULT_FAILED);
 		assert_int_equal(failure.status, STATUS_UNAVAILABLE);
 		assert_string_equal(

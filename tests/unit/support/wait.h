@@ -61,15 +61,17 @@ wait_poll(struct pollfd *fds, nfds_t count, int timeout_ms)
 			     : clock_now + timeout_ms * DEADLINE_MS };
 
 	for (;;) {
+		int64_t next;
 		int ready;
 
 		w.next_event = DEADLINE_NEVER;
 		ready = wait_check(&w);
 		if (ready != 0 || clock_now >= w.until)
 			return ready;
-		if (deadline_min(w.next_event, w.until) == DEADLINE_NEVER)
+		next = deadline_min(w.next_event, w.until);
+		if (next == DEADLINE_NEVER)
 			fail_msg("nothing would end this wait");
-		clock_now = deadline_min(w.next_event, w.until);
+		clock_now = next;
 	}
 }
 

@@ -78,7 +78,7 @@ behaves_as(const struct row *row, bool advisory)
 /* With any other lease, the job is killed at once. */
 TEST(the_end_of_an_advisory_lease_changes_nothing)
 {
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+	for (size_t i = 0; i < COUNT(rows); i++)
 		if (!behaves_as(&rows[i], true) || behaves_as(&rows[i], false))
 			fail_msg("%s", rows[i].name);
 }

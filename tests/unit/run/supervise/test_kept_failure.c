@@ -29,7 +29,7 @@ TEST(a_keeper_reports_only_a_settled_failure)
 		{ { .ran = true, .wstatus = SIGTERM }, .reported = false },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct plan_policy policy = { .tolerant = rows[i].tolerant };
 		struct plan plan = rows[i].plan;
 
@@ -77,7 +77,7 @@ TEST(a_reported_failure_counts_while_the_lease_lasts)
 		{ 'e', 4000, "f143 500|r76 3000 0", { 4000, 76 } },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct snapshot_summary s =
 		    summary_of(rows[i].state, rows[i].ends, rows[i].notes);
 

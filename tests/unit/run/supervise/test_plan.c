@@ -66,7 +66,7 @@ simulate(struct plan_policy policy)
 		policy.stop_timeout = policy.terms.kill_after;
 	/* The defaults have this ratio. */
 	policy.shutdown_grace = policy.terms.kill_after * 3 / 5;
-	for (size_t i = 0; i < sizeof(jobs) / sizeof(jobs[0]); i++) {
+	for (size_t i = 0; i < COUNT(jobs); i++) {
 		struct simulation s = simulation_new(&policy, &jobs[i].traits);
 		long wide = search_all(&s, MOVE_COUNT, jobs[i].depth);
 		long deep =
@@ -173,12 +173,12 @@ TEST(a_replacement_repeats_the_reaction_to_a_loss)
 					.end = 4 * WORLD_SECOND } };
 
 	deadline_terms(&policy.terms, TTL_MS, -1, -1);
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct plan plan = plan_new(&policy, false);
 
 		plan.stage = rows[i].stage;
 		event.lock = rows[i].lock;
-		for (size_t j = 0; j < sizeof(kinds) / sizeof(kinds[0]); j++) {
+		for (size_t j = 0; j < COUNT(kinds); j++) {
 			struct plan_actions actions;
 
 			event.kind = kinds[j];

@@ -47,7 +47,7 @@ TEST(an_unreplicated_release_is_retried_only_with_a_whole_timeout)
 	static const struct lock_backend backend = { .begin = begin,
 		.step = step };
 
-	for (row = rows; row < rows + sizeof(rows) / sizeof(rows[0]); row++) {
+	for (row = rows; row < rows + COUNT(rows); row++) {
 		struct lock lock = { .backend = &backend,
 			.want.terms.io = row->io_timeout,
 			.interrupt_fd = -1 };

@@ -117,7 +117,7 @@ TEST(the_output_of_a_child_is_compared_with_that_of_its_parent)
 	};
 	struct proctab_process *child = start(shell);
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		child->out = rows[i].own;
 		shell->out = rows[i].parent;
 		child->closed_lock = true;
@@ -163,7 +163,7 @@ TEST(a_family_with_an_unread_member_is_unknown)
 		&child->traits.exiting, &step->compared,
 		&step->traits.exiting };
 
-	for (size_t i = 0; i < sizeof(spoilers) / sizeof(*spoilers); i++) {
+	for (size_t i = 0; i < COUNT(spoilers); i++) {
 		assert_true(gather(child));
 		*spoilers[i] = !*spoilers[i];
 		if (gather(child))

@@ -37,7 +37,7 @@ TEST(a_signal_counts_if_it_can_stop_the_script)
 		    false },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+	for (size_t i = 0; i < COUNT(rows); i++)
 		if (inference_can_stop(&rows[i].script, rows[i].signals) !=
 		    rows[i].expected)
 			fail_msg("%s", rows[i].name);
@@ -72,7 +72,7 @@ TEST(a_surviving_step_counts_unless_a_sibling_may_have_been_awaited)
 		    false },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+	for (size_t i = 0; i < COUNT(rows); i++)
 		if (inference_has_live_step(rows[i].children, 2) !=
 		    rows[i].expected)
 			fail_msg("%s", rows[i].name);
@@ -131,7 +131,7 @@ TEST(a_new_orphan_counts_without_a_sign_of_the_background)
 		{ "a new daemon", { .traits.forked = true }, false },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+	for (size_t i = 0; i < COUNT(rows); i++)
 		if (inference_is_foreground(&script, &rows[i].orphan) !=
 		    rows[i].expected)
 			fail_msg("%s", rows[i].name);

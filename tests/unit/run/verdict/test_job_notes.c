@@ -170,7 +170,7 @@ TEST(a_signal_counts_unless_the_job_would_have_died_of_it)
 		    .expected = 0 },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		set_up(state);
 		main_process->traits = rows[i].main;
 		main_process->traits.pid = MAIN;
@@ -232,7 +232,7 @@ TEST(the_survey_of_a_disturbed_job_does_not_count)
 		{ .state = TREE_SEEN, .stopped = NOW },
 	};
 
-	for (size_t i = 0; i < sizeof(disturbed) / sizeof(*disturbed); i++) {
+	for (size_t i = 0; i < COUNT(disturbed); i++) {
 		set_up(state);
 		assert_true(job_notes_begin(&notes, &snapshot));
 		*job = disturbed[i];

@@ -496,7 +496,7 @@ TEST(a_new_orphan_in_the_foreground_of_a_shell_shows_an_interruption)
 	(void)signal(SIGINT, SIG_DFL);
 	(void)signal(SIGCHLD, SIG_DFL);
 	assert_int_equal(pipe(ends), 0);
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+	for (size_t i = 0; i < COUNT(rows); i++)
 		if (shows_interruption(&rows[i]) != rows[i].interrupted)
 			fail_msg("row %zu", i);
 }

@@ -321,7 +321,7 @@ static const struct {
 
 TEST(one_observation_shows_what_the_parent_does)
 {
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct starter_notes notes = { 0 };
 		enum starter_state got = starter_decide(&rows[i].facts, &notes);
 
@@ -350,7 +350,7 @@ TEST(a_second_sleep_is_a_poll_until_other_work_has_lasted)
 		.sibling = { PLAIN } };
 	struct starter_notes notes = { 0 };
 
-	for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++) {
+	for (size_t i = 0; i < COUNT(steps); i++) {
 		f.program = steps[i].program;
 		assert_int_equal(starter_decide(&f, &notes), steps[i].expected);
 	}
@@ -446,7 +446,7 @@ TEST(programs_that_watch_are_no_other_work)
 		{ .name = "inotifywait" }, { .name = "pidwait" },
 		{ .name = "pwait" }, { .name = "waitpid" } };
 
-	for (size_t i = 0; i < sizeof(watchers) / sizeof(*watchers); i++) {
+	for (size_t i = 0; i < COUNT(watchers); i++) {
 		struct starter_facts f = { IN_WAIT, .child = { NOHUP },
 			.sibling = { PLAIN }, .program = watchers[i] };
 		struct starter_notes notes = { 0 };

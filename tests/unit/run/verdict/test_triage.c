@@ -361,7 +361,7 @@ static const struct tie_case {
 
 TEST(the_tie_to_the_starter_changes_only_with_evidence)
 {
-	for (size_t i = 0; i < sizeof(ties) / sizeof(*ties); i++) {
+	for (size_t i = 0; i < COUNT(ties); i++) {
 		enum triage_tie tie =
 		    triage_tie(&ties[i].job, &ties[i].process);
 

@@ -283,6 +283,8 @@ search_pids(struct search *s, pid_t first, pid_t last)
 			h->search_from = pid;
 			break;
 		}
+		if (s->signal != 0 && s->work->progress != NULL)
+			atomic_store(s->work->progress, deadline_now());
 		if (is_candidate(s, pid) && discover(h, pid, &p)) {
 			tree_graft(&h->likely, &p, NULL, NULL);
 			report(s);

@@ -480,6 +480,7 @@ keeper_main(const struct loop_job *job, int channel)
 	k.forward.unclaimed = job->page->unclaimed;
 	k.forward.front = job->page->front;
 	k.pings = -1;
+	job->work->progress = &job->page->watchdog.progress;
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, NULL);
 	title_set_keeper(0);

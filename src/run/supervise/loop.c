@@ -21,6 +21,7 @@ decide(struct loop *l, struct plan_event *event)
 	if (l->plan.front) {
 		event->keeper = page_plan(page);
 		event->keeper_due = atomic_load(&page->watchdog.due);
+		event->keeper_progress = atomic_load(&page->watchdog.progress);
 		event->keeper_renews = atomic_load(&page->renewal.running);
 		event->main_exited = l->main_exited;
 	}

@@ -162,10 +162,11 @@ struct plan_event {
 	bool executing; /* the command has reached exec */
 	bool renewing;	/* the renewal thread is using the lock */
 	/* The same, but only for the front: */
-	struct plan keeper; /* its last published plan */
-	int64_t keeper_due; /* it hangs from then on (watchdog.h) */
-	bool keeper_renews; /* its renewal thread runs */
-	bool main_exited;   /* known only while the keeper hangs */
+	struct plan keeper;	 /* its last published plan */
+	int64_t keeper_due;	 /* it hangs from then on (watchdog.h) */
+	int64_t keeper_progress; /* ... or from then on, if that is later */
+	bool keeper_renews;	 /* its renewal thread runs */
+	bool main_exited;	 /* known only while the keeper hangs */
 };
 
 enum plan_action {

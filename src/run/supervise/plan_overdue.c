@@ -48,6 +48,18 @@ plan_time_to_terminate(const struct plan *k)
 	return is_urgent ? PLAN_PATIENCE : PLAN_KEEPER_TIME;
 }
 
+/*
+ * A keeper that is searching the host for more processes to signal does not
+ * hang, and the front could search no faster.  But it would miss a loss.
+ */
+static int64_t
+hangs_since(const struct plan *front, const struct plan_event *e)
+{
+	if (has_missed_loss(front, &e->keeper))
+		return e->keeper_due;
+	return later(e->keeper_due, e->keeper_progress);
+}
+
 /* When the keeper has to send the next signal of a stop. */
 static int64_t
 stop_due_at(const struct plan *front, const struct plan_event *e)
@@ -58,7 +70,7 @@ stop_due_at(const struct plan *front, const struct plan_event *e)
 	if (has_missed_loss(front, k) || k->stage == PLAN_KILLING)
 		return 0;
 	if (k->terminating)
-		return e->keeper_due + plan_time_to_terminate(k);
+		return hangs_since(front, e) + plan_time_to_terminate(k);
 	if (k->stage == PLAN_STARTING)
 		return limit > 0 ? front->since + limit : DEADLINE_NEVER;
 	if (k->stage == PLAN_STOPPING)
@@ -83,17 +95,15 @@ int64_t
 plan_overdue_at(const struct plan *front, const struct plan_event *event)
 {
 	const struct plan *k = &event->keeper;
-	int64_t stop, verdict;
+	int64_t hung = hangs_since(front, event), stop, verdict;
 
 	if (k->stage >= PLAN_RELEASING)
-		return event->keeper_due + PLAN_KEEPER_TIME;
+		return hung + PLAN_KEEPER_TIME;
 	/* It will start nothing any more, but has time to report why. */
 	if (k->stage == PLAN_STARTING && !event->executing)
 		return later(
 		    lease_deadline(event), front->since + PLAN_KEEPER_TIME);
-	stop =
-	    later(stop_due_at(front, event), event->keeper_due + PLAN_PATIENCE);
-	verdict = later(
-	    verdict_due_at(front, event), event->keeper_due + PLAN_KEEPER_TIME);
+	stop = later(stop_due_at(front, event), hung + PLAN_PATIENCE);
+	verdict = later(verdict_due_at(front, event), hung + PLAN_KEEPER_TIME);
 	return deadline_min(lease_deadline(event), deadline_min(stop, verdict));
 }

@@ -82,6 +82,8 @@ struct workload {
 	int64_t reap_at; /* when it is due at the latest */
 	struct tree *known; /* shared by all our processes */
 	int64_t search_until; /* limits search(), except for KILL */
+	/* When search() last went on to signal more processes; or NULL. */
+	_Atomic int64_t *progress;
 	struct observer observer; /* if not adopted: of its main process */
 	struct lineage lineage;	  /* ditto: finds its orphans */
 	pid_t session;	/* of a command, when it started */

@@ -481,6 +481,50 @@ another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 	for PID in "${idle[@]}"; do finish "$PID"; done
 }
 
+@test "a keeper that searches the host for holders of a descriptor stays, and kills the job if the front dies" {
+	local idle=()
+	# The search takes 20 ms for each of the first 25 processes, and counts them.
+	cat >"$S.c" <<-'END'
+		#include <fcntl.h>
+		#include <stdlib.h>
+		#include <string.h>
+		#include <sys/syscall.h>
+		#include <unistd.h>
+
+		ssize_t
+		readlinkat(int dir, const char *path, char *dst, size_t size)
+		{
+			static int examined;
+
+			if (atoi(path) > 0 && strstr(path, "/fd/9") != NULL && access(getenv("EXAMINED"), F_OK) == 0 && examined++ < 25) {
+				int fd = open(getenv("EXAMINED"), O_WRONLY | O_APPEND);
+
+				write(fd, "\n", 1);
+				close(fd);
+				usleep(20000);
+			}
+			return syscall(SYS_readlinkat, dir, path, dst, size);
+		}
+	END
+	export EXAMINED=$S.examined
+	for _ in $(seq 25); do
+		background sleep 1000
+		idle+=("$PID")
+	done
+	shimmed background sh -c 'exec 9>"$S.file"; "$NETFLOCK" --stop-timeout 2s --name "$lock" 9 && exec "$TOOLS/worker" ignore "$S.progress"'
+	wait_until test -s "$S.progress"
+	: >"$EXAMINED"
+	"$NETFLOCK" reset -q -w 0 "$lock" || true
+	wait_until eval '[ "$(wc -l <"$EXAMINED")" -ge 20 ]'
+	kill -KILL "$(the_front)"
+	wait_until process_gone "$PID"
+	finish "$PID"
+	assert_status 137
+	wait_until none_of_ours
+	kill "${idle[@]}"
+	for PID in "${idle[@]}"; do finish "$PID"; done
+}
+
 @test "a keeper that cannot read at first whether the script has its token goes on" {
 	cat >"$S.c" <<-'END'
 		#define _GNU_SOURCE

@@ -6,8 +6,8 @@
 # usage: assemble.sh NAME
 #        assemble.sh --list    the scripts: the files that nobody requires
 #
-# Redis has no require(), so the bundle defines it: require('x/y') runs
-# lua/x/y.lua once per request, and returns what that file returns.  The files
+# Redis has no require(), so the bundle defines it: require('NAME') runs
+# lua/NAME.lua once per request, and returns what that file returns.  The files
 # are copied as they are, without their empty lines and comment lines.
 set -eu
 cd "$(dirname "$0")/lock"

@@ -6,10 +6,10 @@
 #include <unistd.h>
 
 #include "base/message.h"
-#include "base/privacy.h"
-#include "base/status.h"
-#include "base/title.h"
-#include "cmd/forms.h"
+#include "base/secrets/privacy.h"
+#include "base/error/status.h"
+#include "base/os/title.h"
+#include "forms.h"
 #include "options/options.h"
 
 /*

@@ -69,7 +69,7 @@ def includes(folders):
     used = {folder: set() for folder in folders}
     for path in (ROOT / "src").rglob("*.[ch]"):
         folder = folder_of(path.relative_to(ROOT / "src").as_posix())
-        found = re.findall(r'^#include "(\w+/.*)"', path.read_text(encoding="utf-8"), re.MULTILINE)
+        found = re.findall(r'^#include "(.*)"', path.read_text(encoding="utf-8"), re.MULTILINE)
         used[folder] |= set(map(folder_of, found)) - {folder}
     return used
 

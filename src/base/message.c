@@ -13,14 +13,14 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/json.h"
-#include "base/limits.h"
+#include "base/time/deadline.h"
+#include "base/text/json.h"
+#include "base/error/limits.h"
 #include "base/owner.h"
-#include "base/span.h"
+#include "base/text/span.h"
 #include "base/syslog.h"
-#include "base/text.h"
-#include "base/utf8.h"
+#include "base/text/text.h"
+#include "base/text/utf8.h"
 
 #define MESSAGE_TEXT (LIMIT_NAME + 2560) /* before it is escaped */
 #define MESSAGE_PATIENCE_MS 1000

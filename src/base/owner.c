@@ -5,11 +5,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/json.h"
-#include "base/limits.h"
-#include "base/mask.h"
-#include "base/number.h"
-#include "base/proc.h"
+#include "base/text/json.h"
+#include "base/error/limits.h"
+#include "base/secrets/mask.h"
+#include "base/text/number.h"
+#include "base/os/proc.h"
 
 /* Far more than is kept: only the '@' after it identifies a URL's password. */
 #define COMMAND_LINE_SIZE (2 * LIMIT_PASSWORD)

@@ -5,13 +5,13 @@
  * as long as that process lives (background.h); without, the lease is all
  * there is.  Only then the script is told its token.
  */
-#include "cmd/cmd.h"
+#include "cmd/call/cmd.h"
 
 #include <stdio.h>
 #include <unistd.h>
 
-#include "base/duration.h"
-#include "base/failure.h"
+#include "base/time/duration.h"
+#include "base/error/failure.h"
 #include "base/message.h"
 #include "lock/lock.h"
 #include "options/job.h"

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-#include "cmd/cmd.h"
+#include "cmd/call/cmd.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "base/status.h"
-#include "base/utf8.h"
-#include "base/wrap.h"
-#include "cmd/doctor_flock.h"
-#include "cmd/print.h"
-#include "cmd/query.h"
+#include "base/error/status.h"
+#include "base/text/utf8.h"
+#include "cmd/print/wrap.h"
+#include "cmd/flock/doctor_flock.h"
+#include "cmd/print/print.h"
+#include "cmd/call/query.h"
 #include "doctor/doctor.h"
 #include "lock/backend.h"
 #include "options/options.h"

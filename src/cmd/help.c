@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-#include "cmd/cmd.h"
+#include "cmd/call/cmd.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "base/message.h"
-#include "base/status.h"
-#include "base/text.h"
-#include "base/version.h"
-#include "cmd/print.h"
+#include "base/error/status.h"
+#include "base/text/text.h"
+#include "cmd/print/version.h"
+#include "cmd/print/print.h"
 #include "options/form.h"
 #include "options/hint.h"
 #include "options/options.h"

@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: MIT */
-#include "cmd/cmd.h"
+#include "cmd/call/cmd.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "base/failure.h"
-#include "base/limits.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
 #include "base/message.h"
-#include "base/table.h"
+#include "cmd/print/table.h"
 #include "cmd/output.h"
-#include "cmd/print.h"
-#include "cmd/query.h"
-#include "cmd/suggest.h"
-#include "cmd/target.h"
+#include "cmd/print/print.h"
+#include "cmd/call/query.h"
+#include "cmd/hints/suggest.h"
+#include "cmd/call/target.h"
 #include "lock/operator.h"
 #include "options/options.h"
 

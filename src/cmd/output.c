@@ -4,10 +4,10 @@
 #include <inttypes.h>
 #include <unistd.h>
 
+#include "base/error/status.h"
 #include "base/message.h"
-#include "base/status.h"
-#include "base/text.h"
-#include "cmd/print.h"
+#include "base/text/text.h"
+#include "cmd/print/print.h"
 #include "lock/snapshot.h"
 
 enum filter { ANY = 0, FAILED = 1, WITH_OUTPUT = 2 };

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "base/ampersand.h"
-#include "cmd/probe.h"
+#include "base/os/ampersand.h"
+#include "cmd/hints/probe.h"
 #include "options/hint.h"
 #include "run/job.h"
 #include "run/supervise/release.h"

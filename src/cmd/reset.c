@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "base/message.h"
-#include "base/seen.h"
-#include "cmd/cmd.h"
-#include "cmd/print.h"
-#include "cmd/query.h"
+#include "base/text/seen.h"
+#include "cmd/call/cmd.h"
+#include "cmd/print/print.h"
+#include "cmd/call/query.h"
 #include "cmd/revoke.h"
 #include "cmd/selection.h"
-#include "cmd/status/view.h"
-#include "cmd/suggest.h"
+#include "cmd/health/view.h"
+#include "cmd/hints/suggest.h"
 #include "options/options.h"
 
 static bool

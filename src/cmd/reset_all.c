@@ -5,19 +5,19 @@
  * those.  Whoever gets a lock in between keeps it.  Each lock is reset as a
  * whole or not at all, so an interrupted run can be repeated.
  */
-#include "cmd/cmd.h"
+#include "cmd/call/cmd.h"
 
 #include <setjmp.h>
 #include <signal.h>
 #include <stdio.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
+#include "base/time/deadline.h"
+#include "base/error/failure.h"
 #include "base/message.h"
-#include "base/seen.h"
-#include "cmd/print.h"
-#include "cmd/query.h"
+#include "base/text/seen.h"
+#include "cmd/print/print.h"
+#include "cmd/call/query.h"
 #include "cmd/revoke.h"
 #include "options/options.h"
 #include "run/workload/signals.h"

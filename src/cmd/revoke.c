@@ -6,17 +6,17 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/duration.h"
-#include "base/failure.h"
-#include "base/limits.h"
+#include "base/time/deadline.h"
+#include "base/time/duration.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
 #include "base/message.h"
-#include "base/seen.h"
-#include "base/token.h"
-#include "cmd/cmd.h"
-#include "cmd/print.h"
-#include "cmd/query.h"
-#include "cmd/state.h"
+#include "base/text/seen.h"
+#include "lock/token.h"
+#include "cmd/call/cmd.h"
+#include "cmd/print/print.h"
+#include "cmd/call/query.h"
+#include "cmd/print/state.h"
 #include "options/options.h"
 
 #define RETIRE_WAIT_MS 60000

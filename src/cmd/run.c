@@ -3,12 +3,12 @@
  * The story of a run: prepare the job, acquire its lock, run the command while
  * the lock is renewed, release it, and return the command's status.
  */
-#include "cmd/cmd.h"
+#include "cmd/call/cmd.h"
 
-#include "base/duration.h"
-#include "base/failure.h"
+#include "base/time/duration.h"
+#include "base/error/failure.h"
 #include "base/message.h"
-#include "cmd/guess.h"
+#include "cmd/hints/guess.h"
 #include "cmd/preflight.h"
 #include "options/hint.h"
 #include "options/job.h"

@@ -5,15 +5,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/limits.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
 #include "base/message.h"
-#include "base/seen.h"
-#include "cmd/cmd.h"
-#include "cmd/query.h"
-#include "cmd/status/view.h"
-#include "cmd/suggest.h"
-#include "cmd/target.h"
+#include "base/text/seen.h"
+#include "cmd/call/cmd.h"
+#include "cmd/call/query.h"
+#include "cmd/call/target.h"
+#include "cmd/health/view.h"
+#include "cmd/hints/suggest.h"
 #include "lock/roster.h"
 
 static void

@@ -8,14 +8,14 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
+#include "base/time/deadline.h"
+#include "base/error/failure.h"
 #include "base/message.h"
-#include "base/text.h"
-#include "base/token.h"
-#include "cmd/cmd.h"
-#include "cmd/print.h"
-#include "cmd/query.h"
+#include "base/text/text.h"
+#include "lock/token.h"
+#include "cmd/call/cmd.h"
+#include "cmd/print/print.h"
+#include "cmd/call/query.h"
 #include "lock/operator.h"
 #include "options/options.h"
 

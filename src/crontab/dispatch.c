@@ -5,10 +5,10 @@
 #include <unistd.h>
 
 #include "base/message.h"
-#include "base/seen.h"
-#include "crontab/jobs/former.h"
+#include "base/text/seen.h"
+#include "crontab/jobs/old_locks.h"
 #include "crontab/jobs/overrun.h"
-#include "crontab/jobs/room.h"
+#include "crontab/jobs/process_limit.h"
 #include "crontab/plan/host.h"
 #include "crontab/plan/retry.h"
 
@@ -39,7 +39,7 @@ dispatch_begin(
 		.children = children,
 		.began = deadline_now(),
 		.room_until = deadline_after_ms(
-		    room_patience_ms(clock.now - clock.minute)),
+		    process_limit_patience_ms(clock.now - clock.minute)),
 		.retry_until = deadline_after_ms(
 		    time_for_retries_ms(client->call, clock.minute)),
 		.handled = seen_new(true) };
@@ -174,7 +174,8 @@ dispatch_step(
 		message_say(MESSAGE_WARNING, call->name,
 		    "%s is not started while a run of %s still uses the "
 		    "previous server",
-		    j->job->name, former_find_rival(d->children, call, j->job));
+		    j->job->name,
+		    old_locks_find_rival(d->children, call, j->job));
 		break;
 	}
 }

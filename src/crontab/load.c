@@ -8,9 +8,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "base/message.h"
-#include "base/secret.h"
+#include "base/secrets/secret.h"
 #include "crontab/parse/user.h"
 #include "options/options.h"
 

@@ -7,7 +7,7 @@
 #include "base/message.h"
 #include "crontab/dispatch.h"
 #include "crontab/election.h"
-#include "crontab/jobs/former.h"
+#include "crontab/jobs/old_locks.h"
 #include "crontab/server/draining.h"
 #include "crontab/server/edit.h"
 #include "crontab/server/upgrade.h"
@@ -125,8 +125,8 @@ take_steps(struct pass *p)
 		struct planner_job *j = &p->planner.jobs[i];
 
 		j->has_rival = j->state != ROSTER_DONE &&
-			       former_find_rival(p->children, p->client->call,
-				   j->job) != NULL;
+			       old_locks_find_rival(p->children,
+				   p->client->call, j->job) != NULL;
 		dispatch_step(p->dispatch, j, planner_step(&p->planner, j));
 	}
 }

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/message.h"
-#include "base/privacy.h"
+#include "base/secrets/privacy.h"
 #include "crontab/handover.h"
 #include "options/job.h"
 #include "options/options.h"

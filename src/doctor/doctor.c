@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/number.h"
+#include "base/error/failure.h"
+#include "base/text/number.h"
 #include "doctor/inner.h"
 #include "doctor/outage.h"
 #include "lock/backend.h"

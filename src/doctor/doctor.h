@@ -21,7 +21,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 
 struct lock_backend;
 struct session_settings;

@@ -3,8 +3,8 @@
 #ifndef DOCTOR_INNER_H
 #define DOCTOR_INNER_H
 
-#include "base/limits.h"
-#include "base/token.h"
+#include "base/error/limits.h"
+#include "lock/token.h"
 #include "doctor/doctor.h"
 #include "redis/session/transport.h"
 #include "redis/topology/failover.h"

@@ -7,8 +7,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "base/duration.h"
-#include "base/number.h"
+#include "base/time/duration.h"
+#include "base/text/number.h"
 #include "redis/session/grant.h"
 
 #define DAY_S INT64_C(86400)

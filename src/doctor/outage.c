@@ -4,8 +4,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/deadline.h"
-#include "base/duration.h"
+#include "base/time/deadline.h"
+#include "base/time/duration.h"
 
 #define TIME_SIZE 24
 

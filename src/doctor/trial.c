@@ -5,7 +5,7 @@
  */
 #include <stdio.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "doctor/inner.h"
 #include "lock/backend.h"
 #include "lock/lock.h"

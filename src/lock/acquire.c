@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Getting a lock: attempts, the queue, and when to give up. */
-#include "base/backoff.h"
-#include "base/failure.h"
+#include "base/time/backoff.h"
+#include "base/error/failure.h"
 #include "lock/backend.h"
 #include "redis/topology/failover.h"
 #include "redis/session/proxy.h"

@@ -3,8 +3,8 @@
 
 #include <stdio.h>
 
-#include "base/quote.h"
-#include "base/text.h"
+#include "base/text/quote.h"
+#include "base/text/text.h"
 #include "lock/connection.h"
 
 void

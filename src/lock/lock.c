@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/backoff.h"
+#include "base/time/backoff.h"
 #include "lock/backend.h"
 
 /* Begin an attempt.  Returns 0, or -1 (errno). */

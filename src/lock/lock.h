@@ -26,12 +26,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
-#include "base/limits.h"
+#include "base/time/deadline.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
 #include "base/owner.h"
-#include "base/result.h"
-#include "base/token.h"
+#include "base/error/result.h"
+#include "lock/token.h"
 #include "lock/snapshot.h"
 #include "redis/session/session.h"
 

@@ -4,9 +4,9 @@
 #include <poll.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
-#include "base/seen.h"
+#include "base/time/deadline.h"
+#include "base/error/failure.h"
+#include "base/text/seen.h"
 #include "lock/backend.h"
 #include "redis/topology/nodes.h"
 #include "redis/session/session.h"

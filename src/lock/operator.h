@@ -15,10 +15,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/backoff.h"
-#include "base/failure.h"
-#include "base/result.h"
-#include "base/text.h"
+#include "base/time/backoff.h"
+#include "base/error/failure.h"
+#include "base/error/result.h"
+#include "base/text/text.h"
 #include "redis/topology/reshard.h"
 
 struct failure;

@@ -16,8 +16,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/result.h"
-#include "base/text.h"
+#include "base/error/result.h"
+#include "base/text/text.h"
 
 struct failure;
 struct owner;

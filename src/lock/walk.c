@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/seen.h"
+#include "base/text/seen.h"
 #include "lock/lock.h"
 #include "redis/topology/nodes.h"
 #include "redis/session/session.h"

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/duration.h"
-#include "base/limits.h"
-#include "base/token.h"
+#include "base/time/deadline.h"
+#include "base/time/duration.h"
+#include "base/error/limits.h"
+#include "lock/token.h"
 #include "lock/backend.h"
 #include "options/inner.h"
 

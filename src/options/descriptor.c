@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/message.h"
-#include "base/proc.h"
+#include "base/os/proc.h"
 #include "lock/file/file_wait.h"
 #include "options/inner.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Configuration files: which ones are read, and what is taken from them: only
- * what stronger sources leave open.  Their syntax is in syntax.c.
+ * what stronger sources leave open.  Their syntax is in files_syntax.c.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -12,7 +12,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include "base/secret.h"
+#include "base/secrets/secret.h"
 #include "options/inner.h"
 
 #define FILE_NAME "netflock.conf"
@@ -151,7 +151,7 @@ stance(enum options_id id, const struct options_value *v)
 }
 
 /*
- * If stronger sources replace the url of a file, inherit.c decides on the
+ * If stronger sources replace the url of a file, urls_inherit.c decides on the
  * settings that go with it.
  */
 void

@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/duration.h"
-#include "base/patterns.h"
+#include "base/text/patterns.h"
+#include "base/time/duration.h"
 #include "options/inner.h"
 
 enum { VERBOSE = 256, BYTE_RANGE, DESCRIPTOR };

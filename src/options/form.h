@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * A form is one way to call the program: with a command, with a descriptor, as
- * flock, with a subcommand, and so on.  cmd/forms.c has the table of them.  Its
+ * flock, with a subcommand, and so on.  forms.c has the table of them.  Its
  * first row is the default, one is "help", and a row without a name ends it.
  *
  * The form is chosen once, from the words of the command line.  From then on,

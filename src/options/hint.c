@@ -8,9 +8,9 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "base/duration.h"
-#include "base/search.h"
-#include "base/span.h"
+#include "base/time/duration.h"
+#include "base/os/search.h"
+#include "base/text/span.h"
 #include "options/inner.h"
 
 #define NEAR_LONGEST 32

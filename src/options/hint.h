@@ -2,7 +2,7 @@
 /*
  * What the user perhaps meant.  Any word may be the NAME of a lock, so nothing
  * is refused for its looks: hints come with a failure only, or if the command
- * names a held lock or a scheduled job (cmd/guess.h).
+ * names a held lock or a scheduled job (cmd/hints/guess.h).
  */
 #ifndef OPTIONS_HINT_H
 #define OPTIONS_HINT_H

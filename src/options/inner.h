@@ -4,33 +4,33 @@
  * them in one direction, and options.c has the steps.
  *
  * Words, files and the environment become values:
- *     words.c        which form it is, and which words are operands
- *     form.c         looking up a form
- *     arguments.c    the options, by argtable2
- *     usage.c        the messages for words that do not belong
- *     flock.c        the command line of flock(1)
- *     crontab.c      the words of a comment in a crontab
- *     values.c       how a value is read, and which source has given it
- *     files.c        configuration files, and what counts of them
- *     syntax.c       the lines of one such file
- *     reload.c       all of it again, in a loop
+ *     words.c          which form it is, and which words are operands
+ *     form.c           looking up a form
+ *     arguments.c      the options, by argtable2
+ *     usage_errors.c   the messages for words that do not belong
+ *     flock.c          the command line of flock(1)
+ *     crontab.c        the words of a comment in a crontab
+ *     values.c         how a value is read, and which source has given it
+ *     files.c          configuration files, and what counts of them
+ *     files_syntax.c   the lines of one such file
+ *     reload.c         all of it again, in a loop
  * The values are checked:
- *     check_forms.c  the check of each form
- *     check.c        the rules that several forms share
- *     derived.c      what follows from several values
- *     schedule.c     --schedule, its zone and its due time
- *     operands.c     names, the token, the command
- *     descriptor.c   the file of a descriptor, and its name
- *     ignored.c      settings of files that have no effect
- *     hint.c         what the user perhaps meant
+ *     check_forms.c    the check of each form
+ *     check.c          the rules that several forms share
+ *     effective.c      what follows from several values
+ *     schedule.c       --schedule, its zone and its due time
+ *     operands.c       names, the token, the command
+ *     descriptor.c     the file of a descriptor, and its name
+ *     files_ignored.c  settings of files that have no effect
+ *     hint.c           what the user perhaps meant
  * They become the structs of other modules:
- *     server.c       the connection: which servers, and their timeouts
- *     urls.c         lists of URLs as text, and the passwords in them
- *     inherit.c      what a URL keeps of the file whose url it replaces
- *     access.c       the user, the password, TLS
- *     repeat.c       the options that a suggested call repeats
- *     job.c          the job
- *     show.c         what --help and doctor --show-config print
+ *     server.c         the connection: which servers, and their timeouts
+ *     urls.c           lists of URLs as text, and the passwords in them
+ *     urls_inherit.c   what a URL keeps of the file whose url it replaces
+ *     credentials.c    the user, the password, TLS
+ *     repeat.c         the options that a suggested call repeats
+ *     job.c            the job
+ *     show.c           what --help and doctor --show-config print
  *
  * All of them go by the table of options (table.h).
  */
@@ -42,11 +42,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/failure.h"
-#include "base/limits.h"
-#include "base/password.h"
-#include "base/schedule.h"
-#include "base/text.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
+#include "base/secrets/password.h"
+#include "base/time/schedule.h"
+#include "base/text/text.h"
 #include "options/flock.h"
 #include "options/form.h"
 #include "options/options.h"
@@ -88,7 +88,7 @@ struct options_file {
 	bool read_once;	  /* it is a pipe or a descriptor */
 	/* Of what stands in it, file is PATH and line its line. */
 	struct options_value values[OPTIONS_ROWS];
-	struct options_replaced *replaced; /* see inherit.c; or NULL */
+	struct options_replaced *replaced; /* see urls_inherit.c; or NULL */
 };
 
 /* The options of the command line that lead to the locks, as text. */
@@ -190,7 +190,7 @@ const char *options_form_selector(const struct options *o);
 /* The options up to the next operand, which is the next word then. */
 int options_arguments_read(struct options *o);
 
-/* options/usage.c: each of these refuses the call -------------------- */
+/* options/usage_errors.c: each of these refuses the call -------------------- */
 
 /* There is no OPTION, "-f" or "--frob", of LEN bytes. */
 int options_usage_unknown(struct options *o, const char *option, int len);
@@ -297,7 +297,7 @@ int options_file_read(struct options_file *file, const char *path, bool must,
     struct failure *f);
 void options_file_free(struct options_file *file);
 
-/* options/syntax.c --------------------------------------------------- */
+/* options/files_syntax.c --------------------------------------------------- */
 
 /*
  * Parse the LEN bytes at TEXT into FILE's values, which then point into TEXT.
@@ -329,7 +329,7 @@ int options_check_chain(struct options *o);
 /* Whether TEXT may be a token of this kind of lock. */
 bool options_check_token(const struct options *o, const char *text);
 
-/* options/derived.c -------------------------------------------------- */
+/* options/effective.c -------------------------------------------------- */
 
 /* What follows from -n, --wait and --replace. */
 struct options_patience {
@@ -371,7 +371,7 @@ bool options_server_is_named(const struct options *o);
 /* Warn if no server is named. */
 void options_server_warn(const struct options *o);
 
-/* options/inherit.c -------------------------------------------------- */
+/* options/urls_inherit.c -------------------------------------------------- */
 
 /* Complete O's servers and values from FILE, if SOURCE replaces its url. */
 int options_inherit(
@@ -398,7 +398,7 @@ char *options_urls_mask(
 void options_urls_hide(char *list);
 bool options_urls_have_password(const char *list);
 
-/* options/access.c --------------------------------------------------- */
+/* options/credentials.c --------------------------------------------------- */
 
 /* Complete the login and TLS of the COUNT URLS, which option ID names. */
 int options_access_read(struct options *o,
@@ -416,7 +416,7 @@ bool options_access_url_wins(
 void options_repeat_gather(struct options *o);
 void options_repeat_free(struct options_repeated *r);
 
-/* options/ignored.c -------------------------------------------------- */
+/* options/files_ignored.c -------------------------------------------------- */
 
 /* Print those of options_warnings() that can let a job run twice. */
 void options_ignored_warn(const struct options *o);

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/quote.h"
+#include "base/text/quote.h"
 #include "lock/backend.h"
 #include "options/hint.h"
 #include "options/inner.h"

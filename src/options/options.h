@@ -25,7 +25,7 @@
 #include <stdint.h>
 
 #include "base/caller.h"
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "lock/connection.h"
 #include "options/table.h"
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* --schedule: its zone and its due time. */
-#include "base/schedule.h"
+#include "base/time/schedule.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "base/deadline.h"
 #include "base/message.h"
-#include "base/quote.h"
+#include "base/text/quote.h"
+#include "base/time/deadline.h"
 #include "options/inner.h"
 
 /* Find the zone, and take its prefix off TEXT if there is one. */

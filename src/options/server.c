@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/duration.h"
+#include "base/time/duration.h"
 #include "base/message.h"
-#include "base/span.h"
+#include "base/text/span.h"
 #include "lock/backend.h"
-#include "base/title.h"
+#include "base/os/title.h"
 #include "options/inner.h"
 #include "redis/url/url.h"
 

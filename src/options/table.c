@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/duration.h"
-#include "base/limits.h"
-#include "base/schedule.h"
+#include "base/time/duration.h"
+#include "base/error/limits.h"
+#include "base/time/schedule.h"
 #include "lock/backend.h"
 
 #define YEAR (INT64_C(365) * 86400 * 1000)

@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/secret.h"
-#include "base/span.h"
+#include "base/secrets/secret.h"
+#include "base/text/span.h"
 #include "options/inner.h"
 #include "redis/url/url.h"
 

@@ -9,12 +9,12 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/duration.h"
-#include "base/mask.h"
-#include "base/number.h"
-#include "base/patterns.h"
-#include "base/signal_names.h"
-#include "base/token.h"
+#include "base/time/duration.h"
+#include "base/secrets/mask.h"
+#include "base/text/number.h"
+#include "base/text/patterns.h"
+#include "base/os/signal_names.h"
+#include "lock/token.h"
 #include "options/inner.h"
 
 #define ECHO_MAX 60 /* of a wrong value in a message */

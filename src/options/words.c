@@ -2,7 +2,7 @@
 /* The words of the command line: which form they are, and its operands. */
 #include <string.h>
 
-#include "base/number.h"
+#include "base/text/number.h"
 #include "options/inner.h"
 
 /* The next word if it is a subcommand, else NULL. */

@@ -8,10 +8,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "base/message.h"
-#include "base/proc.h"
-#include "base/task.h"
+#include "base/os/proc.h"
+#include "base/os/task.h"
 #include "lock/lock.h"
 #include "run/workload/descriptors.h"
 #include "run/supervise/front.h"

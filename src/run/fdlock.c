@@ -6,10 +6,10 @@
 #include <string.h>
 #include <sys/file.h>
 
-#include "base/backoff.h"
-#include "base/failure.h"
-#include "base/proc.h"
-#include "base/text.h"
+#include "base/error/failure.h"
+#include "base/os/proc.h"
+#include "base/text/text.h"
+#include "base/time/backoff.h"
 #include "lock/file/file_wait.h"
 #include "run/descriptor/local.h"
 #include "run/job.h"

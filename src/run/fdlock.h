@@ -18,7 +18,7 @@
 
 #include <stdbool.h>
 
-#include "base/result.h"
+#include "base/error/result.h"
 #include "run/descriptor/marker.h"
 #include "run/descriptor/witness.h"
 

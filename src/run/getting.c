@@ -9,8 +9,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/ancestry.h"
-#include "base/duration.h"
+#include "base/os/ancestry.h"
+#include "base/time/duration.h"
 #include "base/message.h"
 #include "lock/advice.h"
 #include "lock/backend.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/privacy.h"
+#include "base/secrets/privacy.h"
 #include "lock/backend.h"
 #include "redis/session/session.h"
 #include "run/descriptor/holders.h"

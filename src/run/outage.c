@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <unistd.h>
 
-#include "base/failure.h"
-#include "base/schedule.h"
-#include "base/text.h"
+#include "base/error/failure.h"
+#include "base/text/text.h"
+#include "base/time/schedule.h"
 #include "redis/url/url.h"
 #include "run/job.h"
 #include "run/supervise/ping.h"

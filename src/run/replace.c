@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "base/message.h"
-#include "base/span.h"
+#include "base/text/span.h"
 #include "lock/operator.h"
 #include "run/job.h"
 

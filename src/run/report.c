@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/json.h"
-#include "base/signal_names.h"
+#include "base/text/json.h"
+#include "base/os/signal_names.h"
 #include "run/supervise/front.h"
 #include "run/job.h"
 #include "run/workload/descriptors.h"

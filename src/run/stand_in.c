@@ -6,8 +6,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/signal_names.h"
-#include "base/task.h"
+#include "base/os/signal_names.h"
+#include "base/os/task.h"
 #include "lock/lock.h"
 #include "run/job.h"
 #include "run/workload/relay.h"

@@ -6,7 +6,7 @@
 #include <sys/epoll.h>
 #include <sys/resource.h>
 #include <unistd.h>
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "bench.h"
 #include "lock/backend.h"
 #include "redis/session/session.h"

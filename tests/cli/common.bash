@@ -488,7 +488,7 @@ stall_ms() {
 STALL_LOG=${NETFLOCK_TIME_FACTOR_FILE:-/dev/null}.stalls
 # Options for a lease of TTL ms, and in ms from its renewal on: the next one ($RENEWAL), TERM, KILL, the end.  They have room for
 # a machine that is four times slower, and for one that stands still for as long as it has already; where that is not enough they are
-# longer.  (src/base/deadline.h has the formulas.)
+# longer.  (src/base/time/deadline.h has the formulas.)
 terms() {
 	local percent slack factor slow late stall
 	measured

@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "cmd/forms.h"
+#include "base/error/failure.h"
 #include "crontab/parse/line.h"
 #include "crontab/parse/name.h"
 #include "crontab/plan/host.h"
+#include "forms.h"
 #include "fuzz.h"
 #include "options/job.h"
 #include "options/options.h"

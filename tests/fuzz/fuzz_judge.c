@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/error/status.h"
 #include "fuzz.h"
 #include "redis/session/session_inner.h"
-#include "base/password.h"
+#include "base/secrets/password.h"
 #include "redis/url/url.h"
 
 static void

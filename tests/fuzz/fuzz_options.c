@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "base/message.h"
-#include "base/status.h"
-#include "cmd/forms.h"
+#include "base/error/status.h"
+#include "forms.h"
 #include "fuzz.h"
 #include "lock/backend.h"
 #include "options/job.h"

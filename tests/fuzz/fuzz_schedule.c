@@ -10,10 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/schedule.h"
+#include "base/error/failure.h"
+#include "base/time/schedule.h"
+#include "cmd/health/view.h"
 #include "cmd/status/status.h"
-#include "cmd/status/view.h"
 #include "fuzz.h"
 #include "lock/connection.h"
 #include "lock/native/claim.h"

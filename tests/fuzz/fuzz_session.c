@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
+#include "base/time/deadline.h"
+#include "base/error/failure.h"
 #include "fuzz.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/table.h"
-#include "cmd/state.h"
+#include "cmd/print/table.h"
+#include "cmd/print/state.h"
 #include "cmd/status/status.h"
-#include "cmd/status/view.h"
+#include "cmd/health/view.h"
 #include "fuzz.h"
 #include "lock/connection.h"
 #include "lock/native/netflock_snapshot.h"

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/json.h"
-#include "base/table.h"
-#include "base/text.h"
-#include "base/utf8.h"
+#include "base/text/json.h"
+#include "cmd/print/table.h"
+#include "base/text/text.h"
+#include "base/text/utf8.h"
 #include "fuzz.h"
 
 #define ROWS_SHOWN 9

@@ -17,7 +17,7 @@ assert_same_jobs() {
 @test "both versions generate the same names for thousands of lines" {
 	use_release_with_clock "$RELEASE"
 	python3 "$TESTS/interop/crontab_lines.py" "${TEST_SEED:-1}" 4000 \
-		{"$HERE","$RELEASED"}/src/base/{programs,mask}.c "$HERE/src/crontab/parse/frozen.c" >"$FILE"
+		"$HERE"/src/{base/text/programs,base/secrets/mask,crontab/parse/frozen}.c "$RELEASED"/src/base/{programs,mask}.c >"$FILE"
 	old names >old.names 2>/dev/null
 	new names >new.names 2>/dev/null
 	assert_between "$(wc -l <old.names)" 5000 10000 jobs

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The due times of src/base/schedule.c, for compare.py.  Answers each line
+ * The due times of src/base/time/schedule.c, for compare.py.  Answers each line
  * "MS ZONE SCHEDULE" with "LATEST NEXT" in ms, or with "invalid".
  */
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/number.h"
-#include "base/schedule.h"
+#include "base/text/number.h"
+#include "base/time/schedule.h"
 
 static int
 answer(struct span line)

@@ -11,7 +11,7 @@ tmp=$(mktemp -d "${TMPDIR:-/tmp}/layers.XXXXXX")
 trap 'rm -rf "$tmp"' EXIT
 . tests/tools/tap.sh
 objects=("$build"/obj/*.o "$build"/obj/*/*.o "$build"/obj/*/*/*.o)
-sources=(src/*.c src/*/*.[ch] src/*/*/*.[ch])
+sources=(src/*.[ch] src/*/*.[ch] src/*/*/*.[ch])
 
 # check TITLE FINDINGS: passes if there are none.
 check() { tap_check "$@"; }
@@ -39,10 +39,10 @@ rules() {
 	echo 'redis/tls/tls_linked ; SSL_.*|BIO_.*|X509_.*|EVP_.*|ERR_.*|OPENSSL_.* ; OpenSSL, but by a table of pointers'
 	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping|run/descriptor/witness|run/workload/exits ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
 	echo 'run/supervise/loop|redis/session/transport ; shutdown ; the end of a link'
-	echo 'base/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
-	echo 'base/timed_read|run/supervise/renewal|run/supervise/printer|run/descriptor/holders|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
-	echo 'base/ampersand|base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/jobs/room|crontab/jobs/children|crontab/mail/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
-	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer|run/workload/init|run/verdict/streams ; syscall ; system calls by their number'
+	echo 'base/os/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
+	echo 'base/os/timed_read|run/supervise/renewal|run/supervise/printer|run/descriptor/holders|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
+	echo 'base/os/ampersand|base/os/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/jobs/process_limit|crontab/jobs/children|crontab/mail/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
+	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/os/proc|run/workload/workload|run/workload/observer|run/workload/init|run/verdict/streams ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'
 	echo 'run/workload/command|run/workload/workload|run/verdict/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/job_run|run/workload/signals|run/workload/terminal|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/jobs/children|crontab/mail/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
@@ -57,17 +57,25 @@ check_rules() {
 		modules=${modules// /} symbols=${symbols// /} title=${title# }
 		check "only ${modules//|/, } use $title" "$(only "$modules" "$symbols")"
 	done < <(rules)
-	echo 'base/duration fork' >>"$tmp/uses"
+	echo 'base/time/duration fork' >>"$tmp/uses"
 	found=$(only 'run/workload/command|redis/url/resolve|run/supervise/front|run/stand_in|run/background' 'fork|vfork')
 	check_finds "a module that forks and must not is found" "$found"
 }
 
 # ------------------------------------------------------------------------------------------------------------ layers
 
-# The folders of src from above to below, and main.c: each uses what is in it or below it, so they form no cycle.
+# The folders of src from above to below, and three single files: each uses what is in it or below it, so they form no cycle.
 layers() {
 	echo 'main            the start of the process'
-	echo 'cmd             the forms of a call, and what several of them print'
+	echo 'forms           the table of all ways to call the program'
+	echo 'cmd/crontab     the forms of --crontab'
+	echo 'cmd             run, acquire, release, reset and most other subcommands'
+	echo 'cmd/flock       the flock link, and netflock FD'
+	echo 'cmd/status      status: its tables, JSON and metrics'
+	echo 'cmd/hints       which lock the user may have meant'
+	echo 'cmd/health      whether a job or a crontab is healthy'
+	echo 'cmd/print       tables, and the texts that several subcommands print'
+	echo 'cmd/call        which locks a call is about, and how it fails'
 	echo 'crontab         the pass of one minute, and what happens between passes'
 	echo 'crontab/jobs    the processes that run the jobs'
 	echo 'crontab/mail    their output, on its way to a mail or the log'
@@ -81,16 +89,32 @@ layers() {
 	echo 'run/workload    the processes under a lock: finding and stopping them'
 	echo 'run/verdict     which of those processes are work, and which are daemons'
 	echo 'doctor          whether a server is fit for locks, and we may use it'
-	echo 'lock            a lock as its holder and an operator see it; the lock protocols'
+	echo 'lock/backends   the list of the lock protocols'
+	echo 'lock/native     the default protocol, and its Lua scripts'
+	echo 'lock/key        the quorum, and the locks that Python libraries store as keys'
+	echo 'lock/portalocker the locks of the Python library portalocker'
+	echo 'lock/file       file: locks'
+	echo 'lock            a lock as its holder and an operator see it'
 	echo 'redis/topology  finding the server: Sentinels, failover, cluster nodes'
 	echo 'redis/session   one connection: login, requests and replies'
 	echo 'redis/tls       OpenSSL, certificates and trust'
 	echo 'redis/url       URLs, name resolution, the current server'
-	echo 'base            text, numbers, time, messages, /proc'
+	echo 'base            messages, and who is calling'
+	echo 'base/secrets    password files, and masking'
+	echo 'base/os         /proc, processes, threads, programs'
+	echo 'base/time       deadlines, durations, schedules, time zones'
+	echo 'base/error      failures, exit statuses, the limits of input'
+	echo 'base/text       strings, numbers, JSON, patterns'
 }
 
-# Files below DIRECTORY that belong to no layer.  The folders of the backends belong to lock, and status to cmd.
-homeless() { find "$1" -type f | sed "s|^$1/||" | grep -vE "^(main\.c|rules\.md|(assemble|embed)\.sh|lock/.*|cmd/status/[^/]*|($(layers | cut -d ' ' -f 1 | paste -sd '|'))/[^/]*)$"; }
+# Files below DIRECTORY that belong to no layer.
+homeless() {
+	find "$1" -type f | sed "s|^$1/||" |
+		grep -vE "^(rules\.md|(assemble|embed)\.sh|lock/[^/]*/lua/.*\.lua|($(layers | cut -d ' ' -f 1 | paste -sd '|'))(/[^/]*|\.[ch]))$"
+}
+
+# The folders among the arguments that have more files than a newcomer can take in.
+crowded() { find "$@" -maxdepth 1 -type f -printf '%h\n' | sort | uniq -c | awk '$1 > 20 { print $2 " has " $1 " files" }'; }
 
 # "FILE FILE WHAT", for each thing that a file uses of another one: headers, below DIRECTORY; functions and variables of OBJECTS.
 includes() { (cd "$1" && grep -ro '^#include "[^"]*' .) | sed 's|^\./\(.*\):.*"\(.*\)|\1 \2 \2|'; }
@@ -138,6 +162,9 @@ check_layers() {
 	local folder high low made
 	calls "${objects[@]}" >"$tmp/calls"
 	check "every file of src belongs to a layer" "$(homeless src)"
+	check "base, cmd and the native scripts have at most 20 loose files" "$(crowded src/base src/cmd src/lock/native/lua)"
+	mkdir "$tmp/crowd" && touch "$tmp"/crowd/{1..21}
+	check_finds "a folder with 21 files is found" "$(crowded "$tmp/crowd")"
 	check "includes go down only" "$(includes src | upward)"
 	check "calls go down only" "$(upward <"$tmp/calls")"
 	check "no files call each other in a circle" "$(circles <"$tmp/calls")"
@@ -148,6 +175,10 @@ check_layers() {
 		check_finds "an include from $low up to $high is found" "$(includes "$tmp/src" | upward | grep "^src/$low/low")"
 		check_finds "a call from $low up to $high is found" "$(calls "${made[@]}" | upward | grep "^src/$low/low")"
 	done <<-END
+		cmd cmd/status
+		cmd/status cmd/call
+		lock/native lock
+		base base/text
 		crontab crontab/jobs
 		crontab/jobs crontab/mail
 		crontab/mail crontab/server
@@ -253,17 +284,17 @@ check "the picture of the layers shows the includes (make pictures T=layers)" \
 check "only the session and version include hiredis" \
 	"$(grep -l '#include <hiredis' "${sources[@]}" | grep -vE '/(session_bytes|reply|version)\.c$')"
 check "only options include argtable2" "$(grep -l '#include <argtable' "${sources[@]}" | grep -v '/options/')"
-check "only task includes pthread.h" "$(grep -l '#include <pthread.h>' "${sources[@]}" | grep -vx src/base/task.c)"
+check "only task includes pthread.h" "$(grep -l '#include <pthread.h>' "${sources[@]}" | grep -vx src/base/os/task.c)"
 check "foo.c exports foo_* only" "$(strangers "${objects[@]}")"
 check_rules
-check "the verdict on a job is a pure function" "$(impure "$build"/obj/cmd/status/view.o 2>&1 | grep -vE ' (snapshot_last_run|snapshot_no_event|imaxabs)$')"
+check "the verdict on a job is a pure function" "$(impure "$build"/obj/cmd/health/view.o 2>&1 | grep -vE ' (snapshot_last_run|snapshot_no_event|imaxabs)$')"
 spelled_notes() { grep -nE "(%z|\\\\0|'\^)[a-z]" "$@" /dev/null; }
 check "only tails.lua and tail_writer.lua spell a note" "$(spelled_notes src/lock/native/lua/{,*/}*.lua | grep -vE "/tail(s|_writer)\.lua:|'\^h:")"
 echo "tail:find('%zk')" >"$tmp/note.lua"
 check_finds "a note that is spelled is found" "$(spelled_notes "$tmp/note.lua")"
 max_ahead() { grep -oP 'MAX_AHEAD_MS[ =]+\K\d+' "$1" || echo "no MAX_AHEAD_MS in $1"; }
 check "status and the scripts agree on how far ahead a claim may be" \
-	"$(diff <(max_ahead src/cmd/status/view.c) <(max_ahead src/lock/native/lua/clock.lua))"
+	"$(diff <(max_ahead src/cmd/health/view.c) <(max_ahead src/lock/native/lua/storage/clock.lua))"
 check "no function is longer than 60 lines" "$(long_functions "${sources[@]}")"
 { echo '{'; yes ';' | head -70; echo '}'; } >"$tmp/long.c"
 check_finds "a long function is found" "$(long_functions "$tmp/long.c")"
@@ -303,6 +334,18 @@ check "every rule that is cited is in src/rules.md or docs/internals/design.md" 
 for cited in 'rules.md'': one limits' 'design.md'': one limit' 'DESIGN'' 7' 'rule'' 8' 'G''2' '(M''33)'; do
 	echo "# $cited" >"$tmp/citation"
 	check_finds "a citation that leads nowhere is found: $cited" "$(lost_citations "$tmp/citation")"
+done
+# A file is cited by its path, or by the end of it.  These are files of cron and of Linux, and an example:
+FOREIGN_FILES='(cron|do_command|entry|env|foo)\.c|(linux/netlink|connector|cn_proc|filter)\.h'
+lost_files() {
+	grep -rnoIP '(?<![\w./*<$}-])[a-z][a-z0-9_/-]*\.(c|h|lua|py|bats|bash)\b(?![(/]|\.\w)' "$@" | grep -vE ":($FOREIGN_FILES)\$" |
+		awk -F : 'NR == FNR { for (path = $0; !(path in known); sub(/^[^\/]*\//, "", path)) known[path]; next }
+			!($3 in known) { print $1 ":" $2 " cites " $3 }' <(find src tests docs contrib completions build/script.c -type f) -
+}
+check "every source file that is cited exists" "$(lost_files src docs/internals CONTRIBUTING.md)"
+for cited in lua/tails.lua base/span.h 'no_such_file.c.'; do
+	echo "/* See $cited */" >"$tmp/citation"
+	check_finds "a cited file that does not exist is found: $cited" "$(lost_files "$tmp/citation" /dev/null)"
 done
 check "every mutant has its place in the source, and its test" "$(python3 -B tests/mutants/mutants.py --misplaced 2>&1)"
 check_finds "a mutant that has lost both is found" "$(python3 -B -c 'import sys

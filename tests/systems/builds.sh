@@ -28,7 +28,7 @@ with_library() { [ "$1" = test_tls ] || nm -Du "$build/unit/$1" | grep -qE ' (re
 # compile SOURCE COMMAND...: only the simulation of the plan runs long enough to repay optimisation.
 compile() {
 	case $1 in
-	*/test_plan.c | */supervise/plan.c | */base/deadline.c) "${@:2}" "${options[@]}" -O2 ;;
+	*/test_plan.c | */supervise/plan.c | */base/time/deadline.c) "${@:2}" "${options[@]}" -O2 ;;
 	*) "${@:2}" "${options[@]}" ;;
 	esac
 }

@@ -19,7 +19,7 @@ ADVICE = re.compile(r"""
 # A statement that uses one of these is advice, with all its literals.
 HELPERS = re.compile(r"\b(advice_command|advice_add_word|quote_word|secret_chmod|reset_call|reset_now_call)\b")
 # Usage and examples, which cli/help runs; and what only formats a call.
-IGNORED = ("cmd/forms.c", "base/secret.h", "lock/advice.c", "options/repeat.c", "run/job_run.c")
+IGNORED = ("forms.c", "base/secrets/secret.h", "lock/advice.c", "options/repeat.c", "run/job_run.c")
 
 STRING = r'"((?:\\.|[^"\\])*)"'
 TOKEN = re.compile(rf"/\*.*?\*/|^#include[^\n]*|'(?:\\.|[^'\\])+'|(?:{STRING}[\s\\]*)+|\w+|[;{{}}]", re.S | re.M)

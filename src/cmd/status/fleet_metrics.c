@@ -4,8 +4,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "cmd/print.h"
-#include "cmd/status/fleet.h"
+#include "cmd/health/fleet.h"
+#include "cmd/print/print.h"
 #include "cmd/status/metrics.h"
 #include "cmd/status/status.h"
 

@@ -8,7 +8,7 @@
 #ifndef FLEET_METRICS_H
 #define FLEET_METRICS_H
 
-#include "base/text.h"
+#include "base/text/text.h"
 
 #define FLEET_METRICS 7
 

@@ -6,13 +6,13 @@
 #include <unistd.h>
 
 #include "base/message.h"
-#include "cmd/print.h"
-#include "cmd/query.h"
-#include "cmd/status/fleet.h"
+#include "cmd/call/query.h"
+#include "cmd/health/fleet.h"
+#include "cmd/health/view.h"
+#include "cmd/print/print.h"
 #include "cmd/status/overview.h"
 #include "cmd/status/scope.h"
 #include "cmd/status/status.h"
-#include "cmd/status/view.h"
 #include "lock/backend.h"
 #include "lock/connection.h"
 

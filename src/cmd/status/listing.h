@@ -11,9 +11,9 @@
 #ifndef LISTING_H
 #define LISTING_H
 
-#include "base/json.h"
-#include "base/table.h"
-#include "base/text.h"
+#include "base/text/json.h"
+#include "base/text/text.h"
+#include "cmd/print/table.h"
 #include "cmd/status/fleet_metrics.h"
 #include "cmd/status/metrics.h"
 

@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/span.h"
-#include "base/text.h"
-#include "base/utf8.h"
-#include "cmd/print.h"
-#include "cmd/status/view.h"
+#include "base/text/span.h"
+#include "base/text/text.h"
+#include "base/text/utf8.h"
+#include "cmd/health/view.h"
+#include "cmd/print/print.h"
 
 #define ABSENT INT64_MIN
 

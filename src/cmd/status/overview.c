@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "cmd/status/overview.h"
 
-#include "cmd/print.h"
-#include "cmd/status/view.h"
+#include "cmd/health/view.h"
+#include "cmd/print/print.h"
 #include "lock/advice.h"
 
 void

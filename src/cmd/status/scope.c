@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "cmd/status/scope.h"
 
+#include "cmd/health/view.h"
 #include "cmd/status/status.h"
-#include "cmd/status/view.h"
 
 static bool
 is_in_use(const struct view *v)

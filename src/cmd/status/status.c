@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "cmd/status/status.h"
 
-#include "base/failure.h"
-#include "cmd/cmd.h"
-#include "cmd/print.h"
-#include "cmd/query.h"
+#include "base/error/failure.h"
+#include "cmd/call/cmd.h"
+#include "cmd/print/print.h"
+#include "cmd/call/query.h"
 #include "cmd/status/listing.h"
 #include "cmd/status/scope.h"
-#include "cmd/suggest.h"
+#include "cmd/hints/suggest.h"
 #include "lock/operator.h"
 #include "options/options.h"
 

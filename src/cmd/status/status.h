@@ -25,10 +25,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/json.h"
-#include "base/result.h"
-#include "base/table.h"
-#include "base/text.h"
+#include "base/text/json.h"
+#include "base/error/result.h"
+#include "cmd/print/table.h"
+#include "base/text/text.h"
 #include "lock/operator.h"
 
 struct connection;

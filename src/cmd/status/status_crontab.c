@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 
-#include "cmd/print.h"
-#include "cmd/status/fleet.h"
-#include "cmd/status/health.h"
+#include "cmd/health/fleet.h"
+#include "cmd/health/health.h"
+#include "cmd/print/print.h"
 #include "cmd/status/status.h"
 
 #define AS_HOST(host) AS_TEXT(roster_host_name(host))

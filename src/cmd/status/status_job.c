@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 
-#include "base/table.h"
-#include "cmd/print.h"
-#include "cmd/state.h"
-#include "cmd/status/health.h"
+#include "cmd/health/health.h"
+#include "cmd/health/view.h"
+#include "cmd/print/print.h"
+#include "cmd/print/state.h"
+#include "cmd/print/table.h"
 #include "cmd/status/status.h"
-#include "cmd/status/view.h"
 #include "lock/advice.h"
 
 enum column {

@@ -4,19 +4,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "base/message.h"
-#include "base/seen.h"
-#include "cmd/cmd.h"
-#include "cmd/query.h"
-#include "cmd/status/crontabs.h"
-#include "cmd/status/fleet.h"
+#include "base/text/seen.h"
+#include "cmd/call/cmd.h"
+#include "cmd/call/query.h"
+#include "cmd/health/crontabs.h"
+#include "cmd/health/fleet.h"
 #include "cmd/status/listing.h"
 #include "cmd/status/overview.h"
 #include "cmd/status/scope.h"
-#include "cmd/status/view.h"
-#include "cmd/suggest.h"
-#include "cmd/target.h"
+#include "cmd/health/view.h"
+#include "cmd/hints/suggest.h"
+#include "cmd/call/target.h"
 #include "lock/operator.h"
 
 #define WAITERS_MAX 500 /* the script tells of no more */

@@ -2,12 +2,12 @@
 #include <inttypes.h>
 
 #include "base/message.h"
-#include "base/table.h"
-#include "cmd/print.h"
-#include "cmd/state.h"
-#include "cmd/status/health.h"
+#include "cmd/print/table.h"
+#include "cmd/print/print.h"
+#include "cmd/print/state.h"
+#include "cmd/health/health.h"
 #include "cmd/status/status.h"
-#include "cmd/status/view.h"
+#include "cmd/health/view.h"
 #include "lock/advice.h"
 
 enum column {

@@ -13,14 +13,14 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
+#include "base/time/deadline.h"
+#include "base/error/failure.h"
 #include "base/message.h"
-#include "base/span.h"
-#include "base/utf8.h"
-#include "cmd/cmd.h"
-#include "cmd/print.h"
-#include "cmd/query.h"
+#include "base/text/span.h"
+#include "base/text/utf8.h"
+#include "cmd/call/cmd.h"
+#include "cmd/print/print.h"
+#include "cmd/call/query.h"
 #include "cmd/status/listing.h"
 #include "cmd/status/status.h"
 #include "lock/connection.h"

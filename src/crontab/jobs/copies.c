@@ -5,7 +5,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "crontab/parse/crontab.h"
 #include "run/workload/signals.h"
 

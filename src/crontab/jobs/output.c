@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "base/message.h"
-#include "base/task.h"
-#include "base/title.h"
-#include "crontab/jobs/room.h"
+#include "base/os/task.h"
+#include "base/os/title.h"
+#include "crontab/jobs/process_limit.h"
 #include "crontab/jobs/start.h"
 #include "options/options.h"
 #include "run/workload/descriptors.h"
@@ -86,7 +86,7 @@ fork_collector(struct outputs *all, struct output *o, size_t reserve)
 
 	if (outlet_open(ends, o->source.name) == 0 &&
 	    socketpair(AF_UNIX, SOCKET_TYPE, 0, channel) == 0)
-		pid = room_fork(reserve);
+		pid = process_limit_fork(reserve);
 	o->pipe = ends[1];
 	o->channel = channel[1];
 	if (pid <= 0)

@@ -33,7 +33,7 @@ struct output {
 /* Returns 0, or -1 (errno).  ALL must not move. */
 int output_open(struct outputs *all, const struct crontab_call *call,
     struct signals *stops);
-/* RESERVE is as for room_fork().  Returns 0, or -1 (errno). */
+/* RESERVE is as for process_limit_fork().  Returns 0, or -1 (errno). */
 int output_start(struct outputs *all, struct output *o, const struct start *s,
     size_t reserve);
 void output_close(struct output *o);

@@ -8,7 +8,7 @@
 #ifndef CRONTAB_BODY_H
 #define CRONTAB_BODY_H
 
-#include "base/text.h"
+#include "base/text/text.h"
 
 struct body {
 	struct text text;

@@ -6,9 +6,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
 #include "base/message.h"
-#include "base/task.h"
+#include "base/os/task.h"
+#include "base/time/deadline.h"
 #include "crontab/mail/spool.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/signals.h"

@@ -6,11 +6,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/failure.h"
-#include "base/mask.h"
+#include "base/error/failure.h"
+#include "base/os/search.h"
 #include "base/owner.h"
-#include "base/search.h"
-#include "base/utf8.h"
+#include "base/secrets/mask.h"
+#include "base/text/utf8.h"
 #include "crontab/parse/call.h"
 #include "crontab/parse/user.h"
 #include "crontab/parse/variables.h"

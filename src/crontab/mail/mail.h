@@ -8,7 +8,7 @@
 #ifndef CRONTAB_MAIL_H
 #define CRONTAB_MAIL_H
 
-#include "base/text.h"
+#include "base/text/text.h"
 #include "crontab/mail/route.h"
 
 struct crontab_call;

@@ -10,8 +10,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
+#include "base/error/failure.h"
+#include "base/time/deadline.h"
 #include "crontab/mail/mail.h"
 #include "run/workload/descriptors.h"
 

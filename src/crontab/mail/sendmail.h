@@ -5,7 +5,7 @@
 
 #include <stdint.h>
 
-#include "base/span.h"
+#include "base/text/span.h"
 
 struct failure;
 struct mail;

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "base/message.h"
 #include "base/syslog.h"
 #include "crontab/mail/sendmail.h"

@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/duration.h"
-#include "base/schedule.h"
-#include "base/utf8.h"
+#include "base/text/utf8.h"
+#include "base/time/duration.h"
+#include "base/time/schedule.h"
 #include "crontab/parse/line.h"
 
 #define KEYWORD "netflock"

@@ -6,7 +6,7 @@
 #ifndef CRONTAB_COMMENT_H
 #define CRONTAB_COMMENT_H
 
-#include "base/span.h"
+#include "base/text/span.h"
 
 /* Whether LINE is a comment "# netflock: OPTIONS". */
 bool comment_is_directive(struct span line, struct span *options);

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/utf8.h"
+#include "base/error/failure.h"
+#include "base/text/utf8.h"
 #include "crontab/parse/comment.h"
 #include "crontab/parse/line.h"
 #include "crontab/parse/name.h"

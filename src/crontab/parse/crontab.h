@@ -8,9 +8,9 @@
 #ifndef CRONTAB_H
 #define CRONTAB_H
 
-#include "base/limits.h"
-#include "base/schedule.h"
-#include "base/text.h"
+#include "base/error/limits.h"
+#include "base/text/text.h"
+#include "base/time/schedule.h"
 #include "crontab/parse/arena.h"
 #include "crontab/parse/settings.h"
 #include "crontab/parse/user.h"

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/schedule.h"
+#include "base/error/failure.h"
+#include "base/time/schedule.h"
 
 #define QUOTES "'\""
 #define FIELD_START "0123456789*?"

@@ -7,7 +7,7 @@
 #ifndef CRONTAB_LINE_H
 #define CRONTAB_LINE_H
 
-#include "base/span.h"
+#include "base/text/span.h"
 
 struct failure;
 

@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/mask.h"
-#include "base/programs.h"
-#include "base/text.h"
+#include "base/secrets/mask.h"
+#include "base/text/programs.h"
+#include "base/text/text.h"
 #include "crontab/parse/frozen.h"
 #include "crontab/parse/line.h"
 

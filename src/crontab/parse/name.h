@@ -9,7 +9,7 @@
 
 #include <stdint.h>
 
-#include "base/span.h"
+#include "base/text/span.h"
 
 #define NAME_SIZE 48
 

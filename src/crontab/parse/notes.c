@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/ampersand.h"
-#include "base/failure.h"
+#include "base/error/failure.h"
+#include "base/os/ampersand.h"
 #include "crontab/parse/comment.h"
 #include "crontab/parse/line.h"
 

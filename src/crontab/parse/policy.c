@@ -3,7 +3,7 @@
 
 #include <unistd.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 #include "run/job_spec.h"
 
 static void

@@ -4,8 +4,8 @@
 #include <search.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/text.h"
+#include "base/error/failure.h"
+#include "base/text/text.h"
 #include "crontab/parse/arena.h"
 #include "crontab/parse/policy.h"
 #include "options/job.h"

@@ -4,9 +4,9 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "base/number.h"
-#include "base/schedule.h"
-#include "base/text.h"
+#include "base/text/number.h"
+#include "base/text/text.h"
+#include "base/time/schedule.h"
 
 static const char *
 skip_value(const char *p)

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/failure.h"
-#include "base/search.h"
+#include "base/error/failure.h"
+#include "base/os/search.h"
 #include "crontab/parse/line.h"
 
 /* What a command can begin with, besides a program or an assignment. */

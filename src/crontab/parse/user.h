@@ -9,8 +9,8 @@
 #ifndef CRONTAB_USER_H
 #define CRONTAB_USER_H
 
-#include "base/span.h"
-#include "base/text.h"
+#include "base/text/span.h"
+#include "base/text/text.h"
 
 struct failure;
 

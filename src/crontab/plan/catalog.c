@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/seen.h"
+#include "base/text/seen.h"
 #include "crontab/parse/name.h"
 #include "crontab/plan/host.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "crontab/plan/due.h"
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 
 struct due_clock
 due_clock(int64_t now, int64_t tolerance_ms)

@@ -11,7 +11,7 @@
 #ifndef CRONTAB_DUE_H
 #define CRONTAB_DUE_H
 
-#include "base/schedule.h"
+#include "base/time/schedule.h"
 #include "crontab/parse/terms.h"
 #include "lock/roster.h"
 #include "lock/roster_jobs.h"

@@ -6,9 +6,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/mask.h"
 #include "base/owner.h"
+#include "base/secrets/mask.h"
+#include "base/time/deadline.h"
 #include "crontab/parse/frozen.h"
 #include "crontab/parse/name.h"
 

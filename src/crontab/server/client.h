@@ -8,7 +8,7 @@
 #ifndef CRONTAB_CLIENT_H
 #define CRONTAB_CLIENT_H
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "crontab/parse/call.h"
 #include "crontab/parse/crontab.h"
 #include "crontab/plan/due.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/seen.h"
+#include "base/text/seen.h"
 #include "crontab/plan/catalog.h"
 #include "crontab/plan/host.h"
 #include "crontab/server/guesses.h"

@@ -13,8 +13,8 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "base/ancestry.h"
-#include "base/failure.h"
+#include "base/os/ancestry.h"
+#include "base/error/failure.h"
 #include "base/message.h"
 #include "lock/backend.h"
 #include "lock/file/file_holder.h"

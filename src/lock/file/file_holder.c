@@ -13,11 +13,11 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/kernel.h"
-#include "base/proc.h"
-#include "base/text.h"
-#include "base/title.h"
+#include "base/time/deadline.h"
+#include "base/os/kernel.h"
+#include "base/os/proc.h"
+#include "base/text/text.h"
+#include "base/os/title.h"
 #include "lock/file/file_name.h"
 #include "lock/file/file_openers.h"
 #include "lock/lock.h"

@@ -12,9 +12,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/limits.h"
+#include "base/error/limits.h"
 #include "base/owner.h"
-#include "base/token.h"
+#include "lock/token.h"
 
 struct file_names;
 struct lock;

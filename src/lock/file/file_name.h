@@ -11,7 +11,7 @@
 
 #include <limits.h>
 
-#include "base/result.h"
+#include "base/error/result.h"
 
 struct failure;
 

@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/kernel.h"
-#include "base/proc.h"
+#include "base/os/kernel.h"
+#include "base/os/proc.h"
 
 bool
 file_openers_include(pid_t pid, const struct stat *file)

@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/seen.h"
-#include "base/signal_names.h"
+#include "base/text/seen.h"
+#include "base/os/signal_names.h"
 #include "lock/file/file_holder.h"
 #include "lock/file/file_name.h"
 #include "lock/file/file_openers.h"

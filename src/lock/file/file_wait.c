@@ -12,7 +12,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "base/task.h"
+#include "base/os/task.h"
 
 /* ------------------------------------------------------------------ */
 

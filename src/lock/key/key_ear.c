@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "redis/session/subscription.h"
 
 #define WORDS 6

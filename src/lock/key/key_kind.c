@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/utf8.h"
+#include "base/text/utf8.h"
 #include "lock/key/key.h"
 
 #define REDILOCK_TOKEN "_LOCK:"

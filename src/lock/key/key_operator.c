@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/seen.h"
+#include "base/text/seen.h"
 #include "lock/key/quorum.h"
 #include "lock/key/quorum_operator.h"
 #include "lock/walk.h"

@@ -13,8 +13,8 @@
 
 #include <poll.h>
 
-#include "base/backoff.h"
-#include "base/duration.h"
+#include "base/time/backoff.h"
+#include "base/time/duration.h"
 
 #define POLL_MS 100
 /* With notifications, which come from one server and so may be missing. */

@@ -9,7 +9,7 @@
 #ifndef QUORUM_OPERATOR_H
 #define QUORUM_OPERATOR_H
 
-#include "base/result.h"
+#include "base/error/result.h"
 
 struct failure;
 struct key_reply;

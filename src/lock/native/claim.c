@@ -5,10 +5,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/duration.h"
-#include "base/limits.h"
-#include "base/quote.h"
-#include "base/status.h"
+#include "base/error/limits.h"
+#include "base/error/status.h"
+#include "base/text/quote.h"
+#include "base/time/duration.h"
 #include "lock/lock.h"
 #include "lock/native/pauses.h"
 #include "lock/native/record.h"

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The client's side of lua/claims.lua: what a request with a schedule sends,
- * and what the server stores of it (protocol.md, "The schedule").
+ * The client's side of lua/schedule/claims.lua: what a request with a schedule
+ * sends, and what the server stores of it (protocol.md, "The schedule").
  */
 #ifndef CLAIM_H
 #define CLAIM_H
 
-#include "base/programs.h"
-#include "base/result.h"
-#include "base/schedule.h"
+#include "base/error/result.h"
+#include "base/text/programs.h"
+#include "base/time/schedule.h"
 #include "lock/snapshot.h"
 
 struct lock_request;

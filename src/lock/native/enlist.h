@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* The client's side of lua/enlist.lua, and a member of netflock_operator. */
+/*
+ * The client's side of lua/crontab/enlist.lua, and a member of
+ * netflock_operator.
+ */
 #ifndef ENLIST_H
 #define ENLIST_H
 

@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/limits.h"
-#include "base/number.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
+#include "base/text/number.h"
+#include "base/error/status.h"
 #include "lock/native/migrate.h"
 #include "lock/native/record.h"
 #include "redis/session/subscription.h"

@@ -25,8 +25,8 @@
 #ifndef NETFLOCK_H
 #define NETFLOCK_H
 
-#include "base/limits.h"
-#include "base/text.h"
+#include "base/error/limits.h"
+#include "base/text/text.h"
 #include "lock/backend.h"
 #include "lock/native/claim.h"
 #include "lock/native/silence.h"

@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/limits.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
 #include "lock/native/enlist.h"
 #include "lock/native/migrate.h"
 #include "lock/native/netflock.h"

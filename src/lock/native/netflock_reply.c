@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/error/status.h"
 #include "lock/advice.h"
 #include "lock/native/netflock.h"
 #include "lock/native/parts.h"

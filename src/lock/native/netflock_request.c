@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 #include "lock/native/netflock.h"
 
 enum { ACQUIRE_SKIP = 7, ACQUIRE_ABANDONED, ACQUIRE_SCHEDULE };

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/limits.h"
-#include "base/number.h"
+#include "base/time/deadline.h"
+#include "base/error/limits.h"
+#include "base/text/number.h"
 #include "lock/native/claim.h"
 #include "lock/native/legacy.h"
 #include "lock/native/parts.h"

@@ -12,10 +12,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
-#include "base/limits.h"
-#include "base/seen.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
+#include "base/text/seen.h"
+#include "base/time/deadline.h"
 #include "lock/native/batch.h"
 #include "lock/native/netflock.h"
 #include "lock/native/parts.h"

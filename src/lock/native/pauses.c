@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "lock/native/pauses.h"
 
-#include "base/schedule.h"
+#include "base/time/schedule.h"
 #include "lock/native/parts.h"
 #include "lock/native/record.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The client's side of lua/pauses.lua (protocol.md, "Pauses"). */
+/* The client's side of lua/schedule/pauses.lua (protocol.md, "Pauses"). */
 #ifndef PAUSES_H
 #define PAUSES_H
 

@@ -19,7 +19,7 @@ struct text;
 /* The first word of a text: other editions have other ones. */
 #define RECORD_EDITION "2"
 
-/* The stored state of a record, named as in lua/record.lua. */
+/* The stored state of a record, named as in lua/storage/record.lua. */
 enum {
 	RECORD_HELD = 'h',
 	RECORD_GRANTED = 'p',  /* to a waiter that has not confirmed it yet */

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/* The client's side of lua/roster.lua, and a member of netflock_operator. */
+/*
+ * The client's side of lua/crontab/roster.lua, and a member of
+ * netflock_operator.
+ */
 #ifndef ROSTERS_H
 #define ROSTERS_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The parser of the replies of lua/roster.lua. */
+/* The parser of the replies of lua/crontab/roster.lua. */
 #ifndef ROSTERS_REPLY_H
 #define ROSTERS_REPLY_H
 

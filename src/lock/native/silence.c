@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "lock/native/silence.h"
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "redis/session/reply.h"
 #include "redis/session/session.h"
 

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "redis/session/cluster.h"
 
-/* In the order of lua/renew_parts.lua. */
+/* In the order of lua/lease/renew_split.lua. */
 static const char *const suffixes[] = { "", ":holders", ":leases" };
 
 bool

@@ -15,7 +15,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "base/limits.h"
+#include "base/error/limits.h"
 #include "redis/session/session.h"
 
 #define SPLIT_WORDS 7 /* KEY TAIL FENCE SLOT KILLED LEASE PART */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "lock/native/summary.h"
 
-#include "base/limits.h"
-#include "base/number.h"
-#include "base/status.h"
+#include "base/error/limits.h"
+#include "base/error/status.h"
+#include "base/text/number.h"
 #include "lock/native/record.h"
 
 /* Take "COUNT AT RAN DETAIL" off LEFT.  Returns whether it is well formed. */

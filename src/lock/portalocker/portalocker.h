@@ -22,8 +22,8 @@
 #ifndef PORTALOCKER_H
 #define PORTALOCKER_H
 
-#include "base/limits.h"
-#include "base/text.h"
+#include "base/error/limits.h"
+#include "base/text/text.h"
 #include "lock/backend.h"
 #include "redis/session/session.h"
 #include "redis/session/subscription.h"

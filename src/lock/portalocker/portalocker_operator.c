@@ -8,8 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/number.h"
-#include "base/seen.h"
+#include "base/text/number.h"
+#include "base/text/seen.h"
 #include "lock/portalocker/portalocker.h"
 #include "lock/walk.h"
 

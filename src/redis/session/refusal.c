@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 
 /* Locks of different protocols do not exclude each other: hence "all hosts". */
 static const struct {

@@ -5,8 +5,8 @@
 #include <hiredis/hiredis.h>
 #include <string.h>
 
-#include "base/limits.h"
-#include "base/number.h"
+#include "base/error/limits.h"
+#include "base/text/number.h"
 
 /* The shortest value, "+" and CRLF: no reply has more values than this. */
 #define VALUE_MIN 3

@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/result.h"
+#include "base/error/result.h"
 
 struct redisReader;
 struct reply;

@@ -4,9 +4,9 @@
 #include <limits.h>
 #include <string.h>
 
-#include "base/number.h"
-#include "base/span.h"
-#include "base/status.h"
+#include "base/text/number.h"
+#include "base/text/span.h"
+#include "base/error/status.h"
 #include "redis/session/reply.h"
 
 /* Where in a script an error happened: a number follows. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * A conversation with one Redis or Valkey server in RESP2: requests with
- * absolute deadlines (base/deadline.h) over a transport.  A session connects by
+ * absolute deadlines (base/time/deadline.h) over a transport.  A session connects by
  * itself when a request needs it: AUTH, SELECT and CLIENT SETNAME then travel
  * in the same write as the request.  So does another AUTH after the password
  * file has changed.
@@ -25,7 +25,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/result.h"
+#include "base/error/result.h"
 #include "redis/session/reply.h"
 
 struct failure;

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/password.h"
+#include "base/secrets/password.h"
 #include "redis/session/grant.h"
 #include "redis/session/refusal.h"
 #include "redis/url/url.h"

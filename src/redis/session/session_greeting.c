@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/password.h"
+#include "base/secrets/password.h"
 #include "redis/session/cluster.h"
 #include "redis/session/session_inner.h"
 #include "redis/session/session_login.h"

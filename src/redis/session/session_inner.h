@@ -20,8 +20,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/failure.h"
-#include "base/limits.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
 #include "redis/session/reply.h"
 #include "redis/session/session.h"
 #include "redis/session/transport.h"

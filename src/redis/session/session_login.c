@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "redis/session/session_login.h"
 
-#include "base/deadline.h"
-#include "base/password.h"
+#include "base/secrets/password.h"
+#include "base/time/deadline.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 

@@ -10,7 +10,7 @@
 #ifndef SESSION_OPTIONAL_H
 #define SESSION_OPTIONAL_H
 
-#include "base/result.h"
+#include "base/error/result.h"
 
 struct reply;
 struct session;

@@ -8,8 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/duration.h"
+#include "base/time/deadline.h"
+#include "base/time/duration.h"
 #include "redis/session/cluster.h"
 #include "redis/session/session_inner.h"
 #include "redis/session/session_login.h"

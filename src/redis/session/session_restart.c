@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "redis/session/session_restart.h"
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "redis/session/session_inner.h"
 
 #define YIELD_TIME (250 * DEADLINE_MS)

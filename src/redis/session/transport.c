@@ -8,10 +8,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/duration.h"
-#include "base/failure.h"
-#include "base/status.h"
+#include "base/time/deadline.h"
+#include "base/time/duration.h"
+#include "base/error/failure.h"
+#include "base/error/status.h"
 #include "redis/url/url.h"
 
 /* A half-open connection is noticed after 25 s idle, 15 s with data sent. */

@@ -17,7 +17,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/result.h"
+#include "base/error/result.h"
 #include "redis/tls/tls.h"
 #include "redis/url/where.h"
 

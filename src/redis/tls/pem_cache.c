@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/secret.h"
+#include "base/error/failure.h"
+#include "base/secrets/secret.h"
 
 /* Enough for a key that shares its file with a whole bundle of CAs. */
 #define SECRET_MAX 1048576

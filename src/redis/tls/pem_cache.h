@@ -11,7 +11,7 @@
 
 #include <stdbool.h>
 
-#include "base/stamp.h"
+#include "base/secrets/stamp.h"
 
 struct failure;
 

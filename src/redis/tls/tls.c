@@ -10,7 +10,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "redis/tls/tls_inner.h"
 #include "redis/url/where.h"
 

@@ -25,7 +25,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "base/result.h"
+#include "base/error/result.h"
 
 struct failure;
 struct tls;

@@ -16,7 +16,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base/span.h"
+#include "base/text/span.h"
 #include "redis/tls/tls_inner.h"
 
 #define BEGIN "-----BEGIN CERTIFICATE-----"

@@ -14,9 +14,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base/failure.h"
-#include "base/secret.h"
-#include "base/text.h"
+#include "base/error/failure.h"
+#include "base/secrets/secret.h"
+#include "base/text/text.h"
 #include "redis/tls/pem_cache.h"
 #include "redis/tls/tls_inner.h"
 

@@ -7,7 +7,7 @@
 #include <dlfcn.h>
 #include <string.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "redis/tls/tls_inner.h"
 
 #define LIBCRYPTO "libcrypto.so." TLS_VERSION

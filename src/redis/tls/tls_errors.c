@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "redis/tls/tls_inner.h"
 #include "redis/url/where.h"
 

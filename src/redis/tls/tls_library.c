@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <sys/socket.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "redis/tls/tls_inner.h"
 
 #ifdef NETFLOCK_STATIC

@@ -2,8 +2,8 @@
 /* A build without TLS: tls_new() fails, so there is never a connection. */
 #include "redis/tls/tls.h"
 
-#include "base/failure.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/error/status.h"
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 

@@ -8,9 +8,9 @@
 #include <openssl/conf.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/span.h"
-#include "base/text.h"
+#include "base/error/failure.h"
+#include "base/text/span.h"
+#include "base/text/text.h"
 #include "redis/tls/tls_inner.h"
 
 static bool

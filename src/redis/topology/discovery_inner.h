@@ -11,9 +11,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
-#include "base/result.h"
+#include "base/error/failure.h"
+#include "base/error/result.h"
+#include "base/time/deadline.h"
 #include "redis/topology/sentinel.h"
 #include "redis/url/url.h"
 

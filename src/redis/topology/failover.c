@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "base/number.h"
+#include "base/text/number.h"
 #include "redis/session/session_inner.h"
 
 #define SETTING_MAX_MS INT32_MAX

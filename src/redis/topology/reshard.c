@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/limits.h"
-#include "base/number.h"
-#include "base/span.h"
+#include "base/error/limits.h"
+#include "base/text/number.h"
+#include "base/text/span.h"
 #include "redis/session/session_inner.h"
 #include "redis/topology/nodes.h"
 

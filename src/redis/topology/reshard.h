@@ -22,7 +22,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/result.h"
+#include "base/error/result.h"
 
 struct failure;
 struct nodes;

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/limits.h"
-#include "base/number.h"
+#include "base/error/limits.h"
+#include "base/text/number.h"
+#include "base/time/deadline.h"
 #include "redis/session/reply.h"
 
 /* An age must not overflow in nanoseconds. */

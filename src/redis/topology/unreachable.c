@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/text.h"
+#include "base/text/text.h"
 #include "redis/session/cluster.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/span.h"
+#include "base/text/span.h"
 #include "redis/url/resolve.h"
 
 enum { HAS_IPV6 = 1, HAS_IPV4 = 2, HAS_OTHER = 4 };

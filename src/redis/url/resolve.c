@@ -11,8 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/number.h"
-#include "base/task.h"
+#include "base/text/number.h"
+#include "base/os/task.h"
 #include "redis/url/localhost.h"
 #include "redis/url/url.h"
 

@@ -18,7 +18,7 @@
 #include <sys/types.h>
 #include <sys/un.h>
 
-#include "base/result.h"
+#include "base/error/result.h"
 
 struct url;
 

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/limits.h"
-#include "base/number.h"
+#include "base/error/limits.h"
+#include "base/text/number.h"
 #include "redis/url/url_inner.h"
 
 #define NO_SCHEME "neither redis://, rediss://, unix:// nor file:"

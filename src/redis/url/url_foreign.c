@@ -10,8 +10,8 @@
  */
 #include <string.h>
 
-#include "base/number.h"
-#include "base/text.h"
+#include "base/text/number.h"
+#include "base/text/text.h"
 #include "redis/url/url_inner.h"
 
 struct foreign {

@@ -6,8 +6,8 @@
 #ifndef URL_INNER_H
 #define URL_INNER_H
 
-#include "base/failure.h"
-#include "base/span.h"
+#include "base/error/failure.h"
+#include "base/text/span.h"
 #include "redis/url/url.h"
 
 #define URL_USER_MAX 255

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/limits.h"
-#include "base/number.h"
+#include "base/error/limits.h"
+#include "base/text/number.h"
 #include "redis/url/url_inner.h"
 
 #define NAME_MAX_SHOWN 40

@@ -9,12 +9,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/backoff.h"
-#include "base/deadline.h"
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "base/message.h"
-#include "base/proc.h"
-#include "base/task.h"
+#include "base/os/proc.h"
+#include "base/os/task.h"
+#include "base/time/backoff.h"
+#include "base/time/deadline.h"
 #include "run/descriptor/marker.h"
 #include "run/descriptor/suspects.h"
 #include "run/descriptor/witness.h"

@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/task.h"
+#include "base/os/task.h"
 #include "run/workload/signals.h"
 
 int

@@ -10,8 +10,8 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "base/failure.h"
-#include "base/proc.h"
+#include "base/error/failure.h"
+#include "base/os/proc.h"
 
 _Static_assert(sizeof(off_t) == 8, "compile with _FILE_OFFSET_BITS=64");
 

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/title.h"
+#include "base/os/title.h"
 
 /* All processes of netflock hide their descriptors. */
 static bool

@@ -11,8 +11,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/proc.h"
+#include "base/os/proc.h"
+#include "base/time/deadline.h"
 #include "run/workload/descriptors.h"
 
 /*

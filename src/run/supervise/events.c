@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/supervise/events.h"
 
-#include "base/status.h"
+#include "base/error/status.h"
 #include "run/workload/workload.h"
 
 struct plan_event

@@ -4,9 +4,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/proc.h"
-#include "base/title.h"
+#include "base/os/proc.h"
+#include "base/os/title.h"
+#include "base/time/deadline.h"
 #include "run/verdict/interrupt.h"
 #include "run/verdict/moment.h"
 #include "run/verdict/tree.h"

@@ -11,8 +11,8 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include "base/kernel.h"
-#include "base/title.h"
+#include "base/os/kernel.h"
+#include "base/os/title.h"
 #include "lock/lock.h"
 #include "run/supervise/census.h"
 #include "run/supervise/events.h"

@@ -4,7 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "base/duration.h"
+#include "base/time/duration.h"
 #include "lock/advice.h"
 #include "lock/lock.h"
 #include "run/workload/workload.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/supervise/page.h"
 
-#include "base/task.h"
+#include "base/os/task.h"
 
 struct page *
 page_new(const struct plan_policy *policy, int64_t lease_end)

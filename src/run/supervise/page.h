@@ -10,7 +10,7 @@
 #include <stdatomic.h>
 #include <sys/types.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "run/supervise/plan.h"
 #include "run/supervise/renewal.h"
 #include "run/supervise/sentry.h"

@@ -11,8 +11,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/text.h"
+#include "base/text/text.h"
+#include "base/time/deadline.h"
 
 #define KEEPERS_MAX 1024
 

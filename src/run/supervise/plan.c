@@ -4,7 +4,7 @@
 #include <limits.h>
 #include <signal.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 
 /* Processes are not stuck as long as they get fewer within this time. */
 #define DYING_TIME (2000 * DEADLINE_MS)

@@ -16,7 +16,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "run/verdict/interrupt.h"
 
 /*

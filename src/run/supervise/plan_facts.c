@@ -5,7 +5,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 
 bool
 plan_is_gone(enum plan_lock lock)

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "base/message.h"
-#include "base/task.h"
+#include "base/os/task.h"
 #include "run/workload/descriptors.h"
 
 #define QUEUE_SIZE 1024

@@ -14,8 +14,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/backoff.h"
-#include "base/task.h"
+#include "base/time/backoff.h"
+#include "base/os/task.h"
 #include "lock/lock.h"
 
 #define BACK_OFF_LEAST (10 * DEADLINE_MS)

@@ -13,7 +13,7 @@
 
 #include <stdatomic.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "base/message.h"
 #include "run/supervise/plan.h"
 

@@ -6,12 +6,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/backoff.h"
-#include "base/deadline.h"
-#include "base/kernel.h"
-#include "base/proc.h"
-#include "base/task.h"
-#include "base/title.h"
+#include "base/os/kernel.h"
+#include "base/os/proc.h"
+#include "base/os/task.h"
+#include "base/os/title.h"
+#include "base/time/backoff.h"
+#include "base/time/deadline.h"
 #include "run/verdict/interrupt.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/observer.h"

@@ -3,7 +3,7 @@
 
 #include <signal.h>
 
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 
 /* For "&", zsh leaves the input alone, but adds this to the nice value. */
 #define ZSH_NICE 5

@@ -13,8 +13,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/deadline.h"
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
+#include "base/time/deadline.h"
 #include "run/verdict/traits.h"
 
 #define INTERRUPT_REQUESTS \

@@ -4,9 +4,9 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/proc.h"
-#include "base/title.h"
+#include "base/os/proc.h"
+#include "base/os/title.h"
+#include "base/time/deadline.h"
 
 /* The start time and the pid are below this bit. */
 #define TAG_BASE (UINT64_C(1) << 62)

@@ -3,7 +3,7 @@
 
 #include <unistd.h>
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "run/verdict/tree.h"
 
 /* A pid that is further below one of the same tick has wrapped around. */

@@ -7,8 +7,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "base/signal_names.h"
-#include "base/title.h"
+#include "base/os/signal_names.h"
+#include "base/os/title.h"
 #include "run/verdict/family.h"
 
 /* A process, its parent, and the children of that and of its wrappers. */

@@ -4,7 +4,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "run/verdict/family.h"
 
 static bool

@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <string.h>
 
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 
 /* A polling loop also runs other commands, but not for so many surveys. */
 #define BUSY_MAX 3

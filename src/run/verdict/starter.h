@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-#include "base/proc.h"
+#include "base/os/proc.h"
 #include "run/verdict/traits.h"
 
 enum starter_state {

@@ -10,7 +10,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include "base/text.h"
+#include "base/text/text.h"
 
 /* The kernel's KCMP_FILE. */
 #define COMPARE_FILES 0

@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <string.h>
 
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 
 /* The kernel's PF_FORKNOEXEC. */
 #define FORKED 0x40

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "base/proc.h"
+#include "base/os/proc.h"
 
 struct traits {
 	pid_t pid, group, session;

@@ -8,7 +8,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "base/proc.h"
+#include "base/os/proc.h"
 
 /*
  * A walk needs two at the same time, for a directory and a file in it.  As many

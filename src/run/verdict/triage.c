@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 #include "run/verdict/interrupt.h"
 
 bool

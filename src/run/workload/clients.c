@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "base/proc.h"
+#include "base/os/proc.h"
 
 static const struct client clients[] = {
 	{ "docker", "in the container" },

@@ -11,12 +11,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
-#include "base/mask.h"
-#include "base/privacy.h"
-#include "base/search.h"
-#include "base/task.h"
+#include "base/time/deadline.h"
+#include "base/error/failure.h"
+#include "base/secrets/mask.h"
+#include "base/secrets/privacy.h"
+#include "base/os/search.h"
+#include "base/os/task.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/signals.h"
 #include "run/workload/workload.h"

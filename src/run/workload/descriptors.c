@@ -6,8 +6,8 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include "base/proc.h"
-#include "base/syscalls.h"
+#include "base/os/proc.h"
+#include "run/workload/syscalls.h"
 
 /* If /proc does not say what is open: no shell uses higher numbers. */
 #define BLIND_MAX 4096

@@ -8,7 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "base/proc.h"
+#include "base/os/proc.h"
 
 /* The kernel sends the event just after it has let the parent reap. */
 #define PATIENCE_MS 20

@@ -8,8 +8,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "base/proc.h"
-#include "base/signal_names.h"
+#include "base/os/proc.h"
+#include "base/os/signal_names.h"
 #include "run/verdict/traits.h"
 #include "run/workload/descriptors.h"
 

@@ -7,8 +7,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/error/status.h"
 #include "base/message.h"
-#include "base/status.h"
 #include "run/workload/command.h"
 
 /* What the child writes into the memory that it shares with its parent. */

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "base/message.h"
-#include "base/proc.h"
+#include "base/os/proc.h"
 #include "run/workload/descriptors.h"
 
 #define MODE 0666

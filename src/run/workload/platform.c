@@ -13,8 +13,8 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include "base/kernel.h"
-#include "base/proc.h"
+#include "base/os/kernel.h"
+#include "base/os/proc.h"
 #include "lock/file/file_openers.h"
 #include "run/verdict/lineage.h"
 #include "run/verdict/traits.h"

@@ -14,8 +14,8 @@
 #include <unistd.h>
 
 #include "base/message.h"
-#include "base/task.h"
-#include "base/title.h"
+#include "base/os/task.h"
+#include "base/os/title.h"
 #include "lock/lock.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/outlet.h"

@@ -16,7 +16,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/limits.h"
+#include "base/error/limits.h"
 
 struct lock;
 struct lock_run;

@@ -7,10 +7,10 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "base/failure.h"
-#include "base/proc.h"
-#include "base/syscalls.h"
-#include "base/task.h"
+#include "base/error/failure.h"
+#include "base/os/proc.h"
+#include "run/workload/syscalls.h"
+#include "base/os/task.h"
 #include "run/workload/platform.h"
 #include "run/workload/workload.h"
 

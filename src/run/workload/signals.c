@@ -9,8 +9,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/signal_names.h"
+#include "base/time/deadline.h"
+#include "base/os/signal_names.h"
 #include "run/workload/descriptors.h"
 
 #define BIT(name) SIGNAL_BIT(SIG##name)

@@ -33,7 +33,7 @@ struct signals_event {
 	int number;
 	/* As with Ctrl-C: the command has got it, too, or need not. */
 	bool told_to_all;
-	bool reset;		/* of a file lock (base/signal_names.h) */
+	bool reset;		/* of a file lock (base/os/signal_names.h) */
 	bool shutdown;		/* of a crontab, defined there too */
 	pid_t sender;		/* 0: the kernel */
 };

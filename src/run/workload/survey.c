@@ -3,7 +3,7 @@
 
 #include <time.h>
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "run/workload/workload.h"
 
 #define APART_LEAST (10 * DEADLINE_MS)

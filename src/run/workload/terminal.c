@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 #include "run/workload/command.h"
 #include "run/workload/signals.h"
 #include "run/workload/workload.h"

@@ -6,10 +6,10 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/kernel.h"
-#include "base/proc.h"
-#include "base/syscalls.h"
+#include "base/time/deadline.h"
+#include "base/os/kernel.h"
+#include "base/os/proc.h"
+#include "run/workload/syscalls.h"
 #include "run/workload/clients.h"
 #include "run/workload/command.h"
 #include "run/workload/init.h"

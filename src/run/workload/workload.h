@@ -16,7 +16,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "base/proc.h"
+#include "base/os/proc.h"
 #include "run/verdict/lineage.h"
 #include "run/workload/observer.h"
 #include "run/verdict/tree.h"

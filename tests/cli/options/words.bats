@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=options,docs
 # What exists is written in each place, and nothing else is: options, subcommands, defaults, exit statuses, variables,
-# JSON keys.  The truth is the program's own table (--dump-options), src/base/status.h, the source, and what status prints.
+# JSON keys.  The truth is the program's own table (--dump-options), src/base/error/status.h, the source, and what status prints.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
 load ../common
 load ../shells
@@ -258,7 +258,7 @@ fish_options() { grep -oE -e ' -(s [a-zA-Z]|l [a-z-]+)' | sed 's/ -s /-/; s/ -l 
 }
 
 # "NUMBER", one per line; without those that only the name flock has.
-status_h() { sed -nE '/as flock:/d; s/^\tSTATUS_[A-Z]+ = ([0-9]+),?.*/\1/p' "$HERE/src/base/status.h" | grep -vx 0; }
+status_h() { sed -nE '/as flock:/d; s/^\tSTATUS_[A-Z]+ = ([0-9]+),?.*/\1/p' "$HERE/src/base/error/status.h" | grep -vx 0; }
 
 @test "exit statuses: status.h, the manual and --help have the same ones" {
 	local help
@@ -269,7 +269,7 @@ status_h() { sed -nE '/as flock:/d; s/^\tSTATUS_[A-Z]+ = ([0-9]+),?.*/\1/p' "$HE
 }
 
 @test "exit statuses: netflock-flock(1) has 1 and all of status.h below 124, except for 75" {
-	assert_same "$(echo 1; sed -nE 's/^\tSTATUS_[A-Z]+ = ([67][0-9]),.*/\1/p' "$HERE/src/base/status.h" | grep -vx 75)" \
+	assert_same "$(echo 1; sed -nE 's/^\tSTATUS_[A-Z]+ = ([67][0-9]),.*/\1/p' "$HERE/src/base/error/status.h" | grep -vx 75)" \
 		"$(part '.Sh EXIT STATUS' '.Sh' netflock-flock.1 | sed -nE 's/^\.It ([0-9]+)$/\1/p')" "exit statuses" status.h "the manual"
 }
 

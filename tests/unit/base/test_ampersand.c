@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
-#include "base/ampersand.h"
+#include "base/os/ampersand.h"
 
 #include "support/test.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor,protocol sanitized limit=60 */
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 
 #include <poll.h>
 #include <setjmp.h>
@@ -13,7 +13,7 @@
 
 #include <cmocka.h>
 
-#include "base/backoff.h"
+#include "base/time/backoff.h"
 
 #define MS DEADLINE_MS
 

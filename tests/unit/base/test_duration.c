@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
-#include "base/duration.h"
+#include "base/time/duration.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

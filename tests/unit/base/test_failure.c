@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
-#include "base/failure.h"
+#include "base/error/failure.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 
 static void
 a_failure_keeps_status_and_text(void **state)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
-#include "base/group.h"
+#include "base/secrets/group.h"
 
 #include <unistd.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
-#include "base/mask.h"
+#include "base/secrets/mask.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 
 #include "support/test.h"
 
-#include "base/span.h"
+#include "base/text/span.h"
 
 /*
  * In LINE, '~' separates the arguments, and '<' and '>' enclose what must be

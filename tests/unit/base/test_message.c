@@ -26,10 +26,10 @@
 
 #include <cmocka.h>
 
-#include "base/json.h"
+#include "base/text/json.h"
 #include "base/owner.h"
 #include "base/syslog.h"
-#include "base/utf8.h"
+#include "base/text/utf8.h"
 
 /* ------------------------------------------------------------------ */
 /* Lines on stderr, which is a pipe meanwhile. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
-#include "base/number.h"
+#include "base/text/number.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "base/limits.h"
+#include "base/error/limits.h"
 
 static int64_t
 parse(const char *text, int64_t max)

@@ -14,8 +14,8 @@
 
 #include <cmocka.h>
 
-#include "base/json.h"
-#include "base/text.h"
+#include "base/text/json.h"
+#include "base/text/text.h"
 
 static void
 command_of(struct owner *o, const char *a, const char *b)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
-#include "base/proc.h"
+#include "base/os/proc.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -20,8 +20,8 @@
 
 #include "support/test.h"
 
-#include "base/kernel.h"
-#include "base/task.h"
+#include "base/os/kernel.h"
+#include "base/os/task.h"
 #include "support/needs.h"
 
 TEST(a_name_that_looks_like_fields_is_skipped)

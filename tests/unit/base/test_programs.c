@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
-#include "base/programs.h"
+#include "base/text/programs.h"
 
 #include <stdio.h>
 #include <string.h>

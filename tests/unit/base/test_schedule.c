@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=schedule sanitized limit=60 */
 /* Zones are POSIX rules here, so that these tests need no tzdata. */
-#include "base/schedule.h"
+#include "base/time/schedule.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +11,7 @@
 
 #include "support/test.h"
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "support/scratch_directory.h"
 
 #define BERLIN "CET-1CEST,M3.5.0,M10.5.0/3"

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
 /* Finding programs and their interpreters, and matching paths with patterns. */
-#include "base/search.h"
+#include "base/os/search.h"
 
 #include <errno.h>
 #include <link.h>
 
 #include "support/test.h"
 
-#include "base/interpreter.h"
-#include "base/patterns.h"
+#include "base/os/interpreter.h"
+#include "base/text/patterns.h"
 #include "support/needs.h"
 #include "support/scratch_directory.h"
 

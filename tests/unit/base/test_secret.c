@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=connection sanitized limit=60 */
-#include "base/secret.h"
+#include "base/secrets/secret.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -12,11 +12,11 @@
 
 #include "support/test.h"
 
-#include "base/failure.h"
-#include "base/group.h"
-#include "base/limits.h"
-#include "base/password.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
+#include "base/error/status.h"
+#include "base/secrets/group.h"
+#include "base/secrets/password.h"
 #include "support/needs.h"
 #include "support/scratch_directory.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
-#include "base/seen.h"
+#include "base/text/seen.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
 /* Views of texts, growing texts, their lines, and the names of signals. */
-#include "base/span.h"
+#include "base/text/span.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -9,9 +9,9 @@
 
 #include "support/test.h"
 
-#include "base/lines.h"
-#include "base/signal_names.h"
-#include "base/text.h"
+#include "base/os/signal_names.h"
+#include "base/text/text.h"
+#include "lock/lines.h"
 
 static void
 assert_span(struct span s, const char *want)

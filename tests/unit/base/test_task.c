@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 /* Processes and threads: how they start, and what others can see of them. */
-#include "base/task.h"
+#include "base/os/task.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -23,11 +23,11 @@
 
 #include "support/test.h"
 
-#include "base/ancestry.h"
-#include "base/kernel.h"
-#include "base/privacy.h"
-#include "base/proc.h"
-#include "base/title.h"
+#include "base/os/ancestry.h"
+#include "base/os/kernel.h"
+#include "base/os/proc.h"
+#include "base/os/title.h"
+#include "base/secrets/privacy.h"
 #include "support/needs.h"
 
 static char **own_argv;

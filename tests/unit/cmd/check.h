@@ -15,7 +15,7 @@
 
 #include "support/test.h"
 
-#include "cmd/forms.h"
+#include "forms.h"
 #include "options/form.h"
 #include "options/options.h"
 #include "server.h"

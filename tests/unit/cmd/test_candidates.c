@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=operator sanitized limit=60 */
-#include "cmd/candidates.h"
+#include "cmd/hints/candidates.h"
 
 #include "support/test.h"
 
-#include "base/text.h"
+#include "base/text/text.h"
 
 #define LOCKS_MAX 6
 

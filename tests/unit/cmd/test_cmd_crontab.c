@@ -4,11 +4,11 @@
  * When --crontab makes its passes, and what it exits with.  This file takes the
  * place of the passes, their children and the runs, and lists their events.
  */
-#include "cmd/cmd.h"
+#include "cmd/call/cmd.h"
 
 #include <inttypes.h>
 
-#include "cmd/probe.h"
+#include "cmd/hints/probe.h"
 #include "crontab/handover.h"
 #include "crontab/reload.h"
 #include "options/hint.h"

@@ -3,9 +3,9 @@
 /* netflock held, renew and release, with a backend in memory. */
 #include <inttypes.h>
 
-#include "base/token.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
+#include "lock/token.h"
 #include "options/call.h"
 #include "options/form.h"
 #include "snapshots.h"

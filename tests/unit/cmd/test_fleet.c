@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=crontab,operator sanitized limit=60 */
-#include "cmd/status/fleet.h"
+#include "cmd/health/fleet.h"
 
 #include <string.h>
 

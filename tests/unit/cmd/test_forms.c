@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=options sanitized limit=60 */
 /* The table of forms, the job that each makes, and what they share (cmd.h). */
-#include "cmd/forms.h"
+#include "forms.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -10,10 +10,10 @@
 
 #include "support/test.h"
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "base/message.h"
 #include "base/owner.h"
-#include "cmd/cmd.h"
+#include "cmd/call/cmd.h"
 #include "lock/backend.h"
 #include "options/job.h"
 #include "options/options.h"

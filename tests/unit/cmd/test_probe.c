@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=operator sanitized limit=60 */
 /* The lookups behind hints and suggestions, against a backend in memory. */
-#include "cmd/probe.h"
+#include "cmd/hints/probe.h"
 
 #include <fcntl.h>
 #include <poll.h>
 
 #include "options/call.h"
 
-#include "cmd/guess.h"
-#include "cmd/lookup.h"
-#include "cmd/query.h"
-#include "cmd/suggest.h"
-#include "cmd/target.h"
+#include "cmd/call/query.h"
+#include "cmd/call/target.h"
+#include "cmd/hints/guess.h"
+#include "cmd/hints/lookup.h"
+#include "cmd/hints/suggest.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
 #include "lock/roster.h"

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=operator,schedule sanitized limit=60 */
 /* What follows from a snapshot: the state of its lock, and its job's health. */
-#include "cmd/status/view.h"
+#include "cmd/health/view.h"
 
 #include <stdio.h>
 
 #include "support/test.h"
 
-#include "base/deadline.h"
 #include "base/owner.h"
-#include "base/table.h"
-#include "cmd/print.h"
-#include "cmd/state.h"
+#include "base/time/deadline.h"
+#include "cmd/print/print.h"
+#include "cmd/print/state.h"
+#include "cmd/print/table.h"
 #include "redis/url/url.h"
 #include "snapshots.h"
 

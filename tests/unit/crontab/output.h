@@ -9,7 +9,7 @@
 #include "support/test.h"
 
 #include "base/message.h"
-#include "base/text.h"
+#include "base/text/text.h"
 
 static struct text messages; /* a line for each, such as "note: shop: text" */
 

@@ -10,8 +10,8 @@
 #include <inttypes.h>
 #include <signal.h>
 
-#include "base/failure.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/error/status.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
 #include "lock/roster.h"

@@ -9,9 +9,9 @@
 #include <signal.h>
 #include <sys/wait.h>
 
-#include "cmd/forms.h"
 #include "crontab/jobs/children.h"
 #include "crontab/load.h"
+#include "forms.h"
 #include "options/job.h"
 #include "options/options.h"
 

@@ -8,9 +8,9 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 
-#include "base/status.h"
-#include "base/task.h"
-#include "crontab/jobs/former.h"
+#include "base/error/status.h"
+#include "base/os/task.h"
+#include "crontab/jobs/old_locks.h"
 #include "crontab/jobs/overrun.h"
 #include "crontab/jobs/start.h"
 #include "run/job.h"
@@ -378,9 +378,10 @@ TEST(a_run_on_the_former_server_excludes_the_jobs_that_need_its_locks)
 		if (conduct.starts)
 			await_starts();
 		read_job(row->wanted);
-		assert_null(former_find_rival(&children, &call, file.jobs[0]));
+		assert_null(
+		    old_locks_find_rival(&children, &call, file.jobs[0]));
 		children_mark_former(&children);
-		rival = former_find_rival(&children, &call, file.jobs[0]);
+		rival = old_locks_find_rival(&children, &call, file.jobs[0]);
 		assert_text(row->running, rival != NULL ? rival : "",
 		    row->excludes ? "shop/a" : "");
 		end();

@@ -9,10 +9,10 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
-#include "base/failure.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/error/status.h"
+#include "base/os/task.h"
 #include "base/syslog.h"
-#include "base/task.h"
 #include "crontab/mail/sendmail.h"
 #include "crontab/mail/spool.h"
 

@@ -10,7 +10,7 @@
 
 #include "support/test.h"
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "crontab/parse/line.h"
 #include "crontab/parse/name.h"
 #include "crontab/plan/catalog.h"

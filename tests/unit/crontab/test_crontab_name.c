@@ -3,8 +3,8 @@
 
 #include "support/test.h"
 
-#include "base/text.h"
-#include "cmd/target.h"
+#include "base/text/text.h"
+#include "cmd/call/target.h"
 #include "crontab/plan/rerun.h"
 #include "lock/snapshot.h"
 

@@ -8,9 +8,9 @@
 
 #include "support/test.h"
 
-#include "base/failure.h"
-#include "cmd/forms.h"
+#include "base/error/failure.h"
 #include "crontab/parse/arena.h"
+#include "forms.h"
 #include "options/options.h"
 
 static struct options *all;

@@ -5,8 +5,8 @@
 
 #include <pwd.h>
 
-#include "base/failure.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/error/status.h"
 #include "crontab/parse/line.h"
 #include "crontab/parse/name.h"
 #include "crontab/parse/times.h"

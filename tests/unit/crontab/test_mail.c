@@ -7,9 +7,9 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/error/status.h"
+#include "base/time/deadline.h"
 #include "crontab/mail/sendmail.h"
 #include "crontab/parse/call.h"
 #include "crontab/parse/variables.h"

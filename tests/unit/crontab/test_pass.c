@@ -6,7 +6,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 
-#include "base/task.h"
+#include "base/os/task.h"
 #include "crontab/dispatch.h"
 #include "crontab/handover.h"
 #include "crontab/jobs/start.h"

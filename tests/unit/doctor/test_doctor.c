@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "base/span.h"
+#include "base/text/span.h"
 #include "redis/session/reply.h"
 #include "redis/session/session.h"
 

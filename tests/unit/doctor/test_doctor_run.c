@@ -6,7 +6,7 @@
 #include <linux/magic.h>
 #include <sys/vfs.h>
 
-#include "base/failure.h"
+#include "base/error/failure.h"
 #include "doctor/doctor.h"
 #include "lock/backend.h"
 #include "redis/topology/discovery.h"

@@ -23,8 +23,8 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-#include "base/kernel.h"
-#include "base/proc.h"
+#include "base/os/kernel.h"
+#include "base/os/proc.h"
 
 #include "fixture.h"
 

@@ -14,8 +14,8 @@
 
 #include "support/test.h"
 
-#include "base/deadline.h"
-#include "base/failure.h"
+#include "base/error/failure.h"
+#include "base/time/deadline.h"
 #include "redis/session/session.h"
 #include "redis/url/url.h"
 #include "support/clock.h"

@@ -9,7 +9,7 @@
 #ifndef FIXTURE_H
 #define FIXTURE_H
 
-#include "base/text.h"
+#include "base/text/text.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
 #include "redis/topology/nodes.h"

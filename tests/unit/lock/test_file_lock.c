@@ -4,7 +4,7 @@
 #include <sys/prctl.h>
 
 #include "base/message.h"
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 #include "lock/file/file_holder.h"
 #include "lock/file/file_openers.h"
 #include "lock/file/file_wait.h"

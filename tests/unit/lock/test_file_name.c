@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "base/limits.h"
+#include "base/error/limits.h"
 
 /* NAME has that FILE, which is of no other lock. */
 static void

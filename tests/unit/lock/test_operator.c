@@ -10,8 +10,8 @@
 
 #include "support/test.h"
 
-#include "base/seen.h"
-#include "cmd/query.h"
+#include "base/text/seen.h"
+#include "cmd/call/query.h"
 #include "lock/backend.h"
 #include "lock/connection.h"
 #include "lock/walk.h"

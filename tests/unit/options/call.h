@@ -21,8 +21,8 @@
 #include "support/test.h"
 
 #include "base/message.h"
-#include "base/text.h"
-#include "cmd/forms.h"
+#include "base/text/text.h"
+#include "forms.h"
 #include "options/options.h"
 
 #define NOT_RUN MESSAGE_NOT_RUN

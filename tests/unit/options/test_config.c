@@ -15,8 +15,8 @@
 
 #include <cmocka.h>
 
-#include "base/failure.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/error/status.h"
 #include "lock/backend.h"
 
 /* Those of the program need a library that not every libc here has. */

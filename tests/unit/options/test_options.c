@@ -17,7 +17,7 @@
 #include <cmocka.h>
 
 #include "base/message.h"
-#include "base/status.h"
+#include "base/error/status.h"
 #include "lock/backend.h"
 #include "options/inner.h"
 #include "options/job.h"
@@ -28,7 +28,7 @@ static const struct lock_backend able = { .name = "able", .can = ~(unsigned)LOCK
 				 plain = { .name = "plain" };
 const struct lock_backend *const lock_backends[] = { &able, &plain, NULL };
 
-/* A table like that of cmd/forms.c, with a subcommand of each sort. */
+/* A table like that of forms.c, with a subcommand of each sort. */
 static const struct options_form forms[] = {
 	{ .name = "run",
 	    .options = OPTIONS_LIST(OPTIONS_OF_RUN, OPTION_NAME, OPTION_UNLOCK),

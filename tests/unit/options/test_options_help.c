@@ -5,7 +5,7 @@
 
 #include <fcntl.h>
 
-#include "base/version.h"
+#include "cmd/print/version.h"
 #include "options/hint.h"
 #include "options/inner.h"
 

@@ -8,9 +8,9 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 
-#include "base/failure.h"
-#include "base/limits.h"
-#include "base/schedule.h"
+#include "base/error/failure.h"
+#include "base/error/limits.h"
+#include "base/time/schedule.h"
 #include "options/flock.h"
 #include "options/job.h"
 

@@ -3,8 +3,8 @@
 /* What each form accepts and refuses, and what it says then. */
 #include "options/call.h"
 
-#include "base/deadline.h"
-#include "base/zone.h"
+#include "base/time/deadline.h"
+#include "base/time/zone.h"
 #include "options/job.h"
 
 #define EXCLUDE " exclude each other"

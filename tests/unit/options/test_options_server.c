@@ -3,8 +3,8 @@
 /* The connection that follows from the call, the environment and a file. */
 #include "options/call.h"
 
-#include "base/failure.h"
-#include "base/password.h"
+#include "base/error/failure.h"
+#include "base/secrets/password.h"
 #include "lock/backend.h"
 #include "options/reload.h"
 #include "options/show.h"

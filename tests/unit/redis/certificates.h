@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/text.h"
+#include "base/text/text.h"
 #include "redis/tls/tls_inner.h"
 
 #define SERVER_CALLS(CALL)               \

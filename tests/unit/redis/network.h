@@ -26,8 +26,8 @@
 
 #include "support/test.h"
 
-#include "base/deadline.h"
-#include "base/text.h"
+#include "base/text/text.h"
+#include "base/time/deadline.h"
 #include "redis/session/reply.h"
 #include "support/wait.h"
 

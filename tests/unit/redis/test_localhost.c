@@ -11,7 +11,7 @@
 
 #include "redis/url/resolve.h"
 
-#include "base/text.h"
+#include "base/text/text.h"
 
 #define BOTH "127.0.0.1 localhost\n::1 ip6-loopback localhost"
 

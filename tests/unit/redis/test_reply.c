@@ -13,7 +13,7 @@
 
 #include <cmocka.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 
 #define CAP ((size_t)1000)
 

@@ -31,9 +31,9 @@
 
 #include <cmocka.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
-#include "base/status.h"
+#include "base/time/deadline.h"
+#include "base/error/failure.h"
+#include "base/error/status.h"
 #include "redis/session/session_inner.h"
 #include "redis/session/session_restart.h"
 #include "redis/url/url.h"

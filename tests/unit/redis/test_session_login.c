@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#include "base/password.h"
+#include "base/secrets/password.h"
 #include "redis/session/refusal.h"
 
 #define SERVER "'" FIRST "' "

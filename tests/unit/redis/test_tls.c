@@ -24,8 +24,8 @@ main(void)
 
 #include "support/test.h"
 
-#include "base/deadline.h"
-#include "base/failure.h"
+#include "base/error/failure.h"
+#include "base/time/deadline.h"
 #include "redis/certificates.h"
 #include "redis/session/transport.h"
 #include "redis/tls/pem_cache.h"

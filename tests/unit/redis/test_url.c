@@ -12,9 +12,9 @@
 
 #include <cmocka.h>
 
-#include "base/failure.h"
-#include "base/password.h"
-#include "base/status.h"
+#include "base/error/failure.h"
+#include "base/secrets/password.h"
+#include "base/error/status.h"
 #include "redis/url/where.h"
 
 /* The result is valid for the next few calls. */

@@ -7,7 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/task.h"
+#include "base/os/task.h"
 #include "testing.h"
 
 /* No process has this pid. */

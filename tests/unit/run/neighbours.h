@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 #include "child.h"
 #include "run/supervise/census.h"
 #include "run/supervise/ping.h"

@@ -11,9 +11,9 @@
 
 #include "support/test.h"
 
-#include "base/failure.h"
-#include "base/proc.h"
-#include "base/text.h"
+#include "base/error/failure.h"
+#include "base/os/proc.h"
+#include "base/text/text.h"
 #include "lock/file/file_wait.h"
 #include "run/descriptor/local.h"
 #include "run/job.h"

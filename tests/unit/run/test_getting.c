@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/schedule.h"
+#include "base/time/schedule.h"
 #include "lock/backend.h"
 #include "redis/url/url.h"
 #include "run/job.h"

@@ -3,7 +3,7 @@
 /* Whom --replace stops, and to whom it gives way, in given snapshots. */
 #include "run/replace.h"
 
-#include "base/schedule.h"
+#include "base/time/schedule.h"
 #include "lock/operator.h"
 #include "run/job.h"
 #include "run/transcript.h"

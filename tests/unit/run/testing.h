@@ -7,7 +7,7 @@
 
 #include "support/test.h"
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 
 #define MS(n) (DEADLINE_MS * (n))
 /* The wait status of a process that has exited with STATUS. */

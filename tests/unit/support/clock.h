@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <time.h>
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 
 #define BOOTED_MS INT64_C(1772409600000) /* 2026-03-02 00:00 UTC */
 #define STARTED_MS INT64_C(1000000)	 /* after boot */

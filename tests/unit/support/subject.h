@@ -9,8 +9,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/proc.h"
-#include "base/task.h"
+#include "base/os/proc.h"
+#include "base/os/task.h"
 
 /* Fork a child that calls BODY, unless that is NULL, and then sleeps. */
 static inline pid_t

@@ -2,11 +2,11 @@
 -- acquire TAIL [ORDER KNEW CHAIN ONCE WANTED SKIP ABANDONED SCHEDULE]: acquire all KEYS, or wait.
 -- protocol.md has the arguments and replies of all scripts, and src/rules.md the reasons.
 
-local clock = require('clock')
-local resharding = require('resharding')
-local settings = require('settings')
-local store = require('store')
-local tails = require('tails')
+local clock = require('storage/clock')
+local resharding = require('storage/resharding')
+local settings = require('history/settings')
+local store = require('storage/store')
+local tails = require('storage/tails')
 
 if clock.refusal then return clock.refusal end
 local tail = tails.decode(ARGV[1])
@@ -30,10 +30,12 @@ if moving then return moving end
 local request = {tail = settings.apply(tail, not out_of_memory), keys = KEYS, id = tail.id, limit = tail.limit,
   min_hold = tail.min_hold, keep_history = tail.keep_history, once_per = once_per}
 local reply, obstacle
-if schedule then request.call, reply = require('calls').read(schedule) end
+if schedule then request.call, reply = require('schedule/calls').read(schedule) end
 if reply then return reply end
 local rerun = schedule and request.call.rerun
-if rerun and not out_of_memory and not require('unnecessary')(request) then require('cooling').cut_short(locks) end
+if rerun and not out_of_memory and not require('schedule/unnecessary')(request) then
+  require('lease/end_min_hold').cut_short(locks)
+end
 
 -- The shortcut is for a first, exclusive try, if no lock has sharers or waiters.
 local uncontended = order == '' and knew == '' and abandoned == '' and tail.limit == 1 and not out_of_memory
@@ -42,12 +44,12 @@ for i = 1, #locks do
   local lock = locks[i]
   uncontended = uncontended and not lock.sharing and lock.tail.id ~= tail.id
     and redis.pcall('ZCARD', lock.key .. ':queue') == 0
-  if uncontended and not taken and not store.is_free(lock) and require('leases').is_taken(lock) then taken = i end
+  if uncontended and not taken and not store.is_free(lock) and require('lease/leases').is_taken(lock) then taken = i end
 end
 local may_deadlock = taken and ancestors ~= ''
 if uncontended and not may_deadlock then
-  reply = (schedule or once_per) and require('unnecessary')(request)
-  if not reply and not taken then reply = require('grant').acquire(request) end
+  reply = (schedule or once_per) and require('schedule/unnecessary')(request)
+  if not reply and not taken then reply = require('lease/grant').acquire(request) end
   -- A client that goes on to wait needs `knew`, which only the slow path updates.
   if not reply and skips == 'busy' then obstacle = {index = taken, holder = locks[taken], others = 0, waiters = 0} end
 end
@@ -59,7 +61,7 @@ end
 
 reply = reply
   or {'busy', obstacle.waiters, request.knew or '', obstacle.index, obstacle.holder.text, obstacle.others, clock.now}
-if schedule then require('claims').acquired(request.call, request, reply) end
-local reason = reply[1] ~= 'held' and not rerun and require('skip_reason')(reply[1], skips, obstacle)
-if reason then require('summary').count_skip(request.tail, reason) end
+if schedule then require('schedule/claims').acquired(request.call, request, reply) end
+local reason = reply[1] ~= 'held' and not rerun and require('history/skip_reason')(reply[1], skips, obstacle)
+if reason then require('history/summary').count_skip(request.tail, reason) end
 return reply

@@ -1,17 +1,17 @@
 -- SPDX-License-Identifier: MIT
 -- acquire, if the request waits, shares or is repeated, or a lock has sharers or waiters.
 
-local context = require('context')
-local end_lease = require('end_lease')
-local grant = require('grant')
-local holders = require('holders')
-local leases = require('leases')
-local now = require('clock').now
-local parts = require('parts')
-local record = require('record')
-local scheduler = require('scheduler')
-local store = require('store')
-local unnecessary = require('unnecessary')
+local context = require('queue/context')
+local end_lease = require('lease/end_lease')
+local grant = require('lease/grant')
+local holders = require('lease/holders')
+local leases = require('lease/leases')
+local now = require('storage/clock').now
+local parts = require('storage/parts')
+local record = require('storage/record')
+local scheduler = require('queue/scheduler')
+local store = require('storage/store')
+local unnecessary = require('schedule/unnecessary')
 
 -- The record of REQUEST in its first lock, if it has all LOCKS already.
 local function granted(locks, request)
@@ -56,12 +56,12 @@ local function release_abandoned(ctx, request)
         ctx.changed[key] = true
       end
     end
-    if request.call then require('calls').withdraw(request.call, id) end
+    if request.call then require('schedule/calls').withdraw(request.call, id) end
   end
 end
 
 local function deadlock(ctx, request)
-  return request.ancestors ~= '' and require('deadlock')(ctx, request)
+  return request.ancestors ~= '' and require('queue/deadlock')(ctx, request)
 end
 
 -- The error of a full server for a new request (rules.md: a full server).  A request that has
@@ -89,7 +89,7 @@ local function admissible(ctx, request)
   for i, key in ipairs(KEYS) do
     local head = scheduler.head(ctx, key)
     if head and head.id ~= request.id and scheduler.is_next(ctx, head)
-        and not require('knew').hold_back(ctx:lock(key), request, i) then
+        and not require('queue/knew').hold_back(ctx:lock(key), request, i) then
       scheduler.serve(ctx, KEYS)
       return scheduler.is_next(ctx, request)
     end
@@ -120,14 +120,14 @@ local function refusal(ctx, request)
   if next(ctx.changed) then scheduler.serve(ctx, {}) end
   local obstacle = find_obstacle(ctx, request)
   if request.waits then
-    local position, again = require('waiting').position(ctx, request)
+    local position, again = require('queue/waiting').position(ctx, request)
     -- Dead waiters may have gone since the request was stored, but its stored due time still holds.
     return {'queued', request.order, position, math.min(again, request.again), request.knew,
       obstacle.index, obstacle.holder.text, obstacle.others, now}
   end
   local dead_clients_remain = ctx.queue_budget <= 0 or ctx.unfinished
   if dead_clients_remain and not leases.is_taken(ctx:lock(KEYS[obstacle.index])) then return {'more'} end
-  require('knew').update(ctx, request)
+  require('queue/knew').update(ctx, request)
   obstacle.waiters = 0
   for _, key in ipairs(KEYS) do
     if scheduler.head(ctx, key) then
@@ -157,7 +157,7 @@ return function(locks, request)
   end
   if #KEYS > 1 then release_partial(ctx, request) end
   -- In this order, since the waiters ahead are known only after the enqueue.
-  local final = request.waits and require('waiting').enqueue(ctx, request, out_of_memory(ctx, request))
+  local final = request.waits and require('queue/waiting').enqueue(ctx, request, out_of_memory(ctx, request))
     or deadlock(ctx, request)
   if final then return final.err and final or withdraw(ctx, request, final) end
   if not admissible(ctx, request) then return refusal(ctx, request) end

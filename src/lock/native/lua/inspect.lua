@@ -13,13 +13,13 @@
 -- If runs have piled up, that element may be empty, and their number follows.
 -- A sharer or a waiter is {id, text, subscribed, score}.
 
-local clock = require('clock')
-local jobs = require('jobs')
-local parts = require('parts')
-local queue = require('queue')
-local record = require('record')
-local requests = require('requests')
-local tail_writer = require('tail_writer')
+local clock = require('storage/clock')
+local jobs = require('storage/jobs')
+local parts = require('storage/parts')
+local queue = require('queue/queue')
+local record = require('storage/record')
+local requests = require('storage/requests')
+local tail_writer = require('storage/tail_writer')
 
 local MAX_LISTED, MAX_RUNS = 500, 1000
 local key, waiter_count, run_count, token = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
@@ -93,7 +93,7 @@ local function part()
   local text = suffix ~= '' and redis.call('HGET', key, token)
     or redis.call('TYPE', key).ok == 'string' and redis.call('GET', key)
   local found = text and (suffix == '' and record.decode or decode_sharer)(text, key)
-  if not found then return require('try_again') end
+  if not found then return require('storage/try_again') end
   if found.sharing then return {'shared'} end
   key = lock_key
   local holder, shown = as_requested(found)
@@ -119,7 +119,7 @@ for _, suffix in ipairs(ARGV[5] == '1' and {jobs.FAILURE_OUTPUT, jobs.RUN_OUTPUT
   kept[#kept + 1] = redis.call('GET', key .. suffix) or nil
 end
 local sharer_count = redis.call('ZCARD', key .. ':leases')
-local piled_up = schedule ~= '' and sharer_count > 0 and require('pile').find(key, 0) or nil
+local piled_up = schedule ~= '' and sharer_count > 0 and require('schedule/pile').find(key, 0) or nil
 return {'lock', clock.now, text,
   describe(sharers(), sharer_in), sharer_count,
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),

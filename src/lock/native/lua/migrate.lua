@@ -6,19 +6,19 @@
 -- script.  The reply is one that the named script could give, or {'migrated'},
 -- which tells the client to repeat the request.
 
-local cancellations = require('cancellations')
-local clock = require('clock')
-local expiring = require('expiring')
-local jobs = require('jobs')
-local parts = require('parts')
-local queue = require('queue')
-local record = require('record')
-local requests = require('requests')
-local resharding = require('resharding')
-local retention = require('retention')
-local sharing = require('sharing')
-local tail_writer = require('tail_writer')
-local tails = require('tails')
+local cancellations = require('queue/cancellations')
+local clock = require('storage/clock')
+local expiring = require('storage/expiring')
+local jobs = require('storage/jobs')
+local parts = require('storage/parts')
+local queue = require('queue/queue')
+local record = require('storage/record')
+local requests = require('storage/requests')
+local resharding = require('storage/resharding')
+local retention = require('storage/retention')
+local sharing = require('storage/sharing')
+local tail_writer = require('storage/tail_writer')
+local tails = require('storage/tails')
 
 -- A release wakes the head of the queue; polling finds an expired lease.
 local POLL_MS = 500
@@ -99,7 +99,7 @@ end
 
 local function key_ttl(lock)
   local needed = math.max(now, number(lock.kept), lock.last_end) - now
-  return retention.life(lock.key, needed + require('retention_other').FORMAT_1_MARGIN)
+  return retention.life(lock.key, needed + require('storage/retention_other').FORMAT_1_MARGIN)
 end
 
 local function subscribed(client)
@@ -319,7 +319,7 @@ local function already_succeeded(lock, once, wanted)
   if not tonumber(once) then return nil end
   local run = lock.index == 1 and decode(lock.done)
   local text = run and success_record(run) or redis.call('GET', KEYS[1] .. ':done')
-  return require('successes').refusal(text, {period = once, waited = wanted})
+  return require('schedule/successes').refusal(text, {period = once, waited = wanted})
 end
 
 -- The reply if an ancestor process holds the lock, so waiting would deadlock.

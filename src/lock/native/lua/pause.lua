@@ -2,12 +2,12 @@
 -- pause MS BY: pause the scheduled job KEYS[1] for MS from now, or end its pause if MS is 0
 -- (rules.md: a pause).  Reply: 'ok', whether the job is scheduled, and whether it was paused.
 
-local clock = require('clock')
-local jobs = require('jobs')
-local parts = require('parts')
-local pauses = require('pauses')
-local resharding = require('resharding')
-local schedules = require('schedules')
+local clock = require('storage/clock')
+local jobs = require('storage/jobs')
+local parts = require('storage/parts')
+local pauses = require('schedule/pauses')
+local resharding = require('storage/resharding')
+local schedules = require('schedule/schedules')
 
 if clock.refusal then return clock.refusal end
 local now = clock.now

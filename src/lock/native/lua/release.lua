@@ -2,12 +2,12 @@
 -- release TAIL FENCE STATE NOTE COOLS [ONCE WANTED SCHEDULE OUTPUT]: end a lease; with FENCE 0, a
 -- wait too.
 
-local clock = require('clock')
-local finish = require('finish')
-local holds_all = require('holds_all')
-local record = require('record')
-local store = require('store')
-local tails = require('tails')
+local clock = require('storage/clock')
+local finish = require('lease/finish')
+local holds_all = require('lease/holds_all')
+local record = require('storage/record')
+local store = require('storage/store')
+local tails = require('storage/tails')
 
 if clock.refusal then return clock.refusal end
 local run = {
@@ -28,11 +28,11 @@ local is_periodic = run.once_per or run.schedule
 local is_ordinary = not run.output and (run.state == record.ENDED or run.note == '' and not is_periodic)
 local uncontended = held and is_ordinary
 for i = 1, #KEYS do uncontended = uncontended and redis.pcall('ZCARD', KEYS[i] .. ':queue') == 0 end
-local moving = (is_periodic or not uncontended) and require('resharding').refusal()
+local moving = (is_periodic or not uncontended) and require('storage/resharding').refusal()
 if moving then
   -- No key may be created, so the record in the lock must be enough (rules.md: a moving slot).  With a
   -- single attempt, no retry depends on the claim's status, and `netflock status` finds it in the record.
-  local call = run.schedule and require('calls').decode(run.schedule)
+  local call = run.schedule and require('schedule/calls').decode(run.schedule)
   local needs_schedule = run.schedule and not (call and call.attempts == 1 and run.state == record.ENDED)
   if not held or run.once_per or needs_schedule then return moving end
 elseif not uncontended then
@@ -42,7 +42,7 @@ end
 -- There is no queue to serve.  In a moving slot it is unknown, but the message makes all waiters ask.
 finish(locks, run, {holders = locks, moving = moving})
 for i = 1, #locks do
-  if locks[i].kept > clock.now then require('leases').shorten(locks[i]) end
+  if locks[i].kept > clock.now then require('lease/leases').shorten(locks[i]) end
   redis.pcall('PUBLISH', KEYS[i], 'free')  -- rules.md: free is said aloud
 end
 return {'ok', 0, 0}

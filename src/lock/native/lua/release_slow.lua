@@ -1,14 +1,14 @@
 -- SPDX-License-Identifier: MIT
 -- release, if a lock has other clients or does not show the lease, or with output or no run.
 
-local context = require('context')
-local finish = require('finish')
-local holders = require('holders')
-local record = require('record')
-local requests = require('requests')
-local scheduler = require('scheduler')
-local settings = require('settings')
-local tails = require('tails')
+local context = require('queue/context')
+local finish = require('lease/finish')
+local holders = require('lease/holders')
+local record = require('storage/record')
+local requests = require('storage/requests')
+local scheduler = require('queue/scheduler')
+local settings = require('history/settings')
+local tails = require('storage/tails')
 
 -- Add to FOUND what LOCK, the Ith one, says about the lease (see finish.lua).  Returns false if
 -- another client may have held LOCK during the run.
@@ -26,7 +26,7 @@ local function examine(ctx, lock, i, found)
     found.queued = true
     if redis.call('GET', lock.key .. ':freed:' .. request.id) ~= '' then
       found.superseded[i] = found.late and not own and tonumber(lock.fence) > fence
-      found.forgotten[i] = not found.superseded[i] and require('forgotten').has_held(ctx, lock, request, own)
+      found.forgotten[i] = not found.superseded[i] and require('lease/lost_lease').has_held(ctx, lock, request, own)
       return found.forgotten[i] or found.superseded[i]
     end
     found.repeated = true
@@ -51,6 +51,8 @@ return function(locks, run)
   local more = ctx.queue_budget <= 0 and 1 or 0
   -- With more to do, the client sends this request again.
   local reason = request.fence == '0' and more == 0 and run.tail.skipped
-  if reason and #reason <= 17 and reason:find('^[%l-]+$') then require('summary').count_skip(run.tail, reason) end
+  if reason and #reason <= 17 and reason:find('^[%l-]+$') then
+    require('history/summary').count_skip(run.tail, reason)
+  end
   return found.lost and {'lost', found.lost, successor, more} or {'ok', found.reset and 1 or 0, more}
 end

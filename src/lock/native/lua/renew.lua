@@ -1,10 +1,10 @@
 -- SPDX-License-Identifier: MIT
 -- renew TAIL FENCE SLOT [KILLED LEASE PART SCHEDULE]: extend a lease, or restore a lost one.
 
-local clock = require('clock')
-local holds_all = require('holds_all')
-local store = require('store')
-local tails = require('tails')
+local clock = require('storage/clock')
+local holds_all = require('lease/holds_all')
+local store = require('storage/store')
+local tails = require('storage/tails')
 
 if clock.refusal then return clock.refusal end
 local tail, fence, length, is_part = tails.decode(ARGV[1]), ARGV[2], ARGV[5] ~= '' and ARGV[5], ARGV[6] == '1'
@@ -14,10 +14,10 @@ end
 length = tonumber(length or tail.ttl)
 -- Most leases are stored with the TAIL as it was sent, so the job has no settings to put into it.
 local first = not is_part and store.read(KEYS[1])
-if not first or first.tail.text ~= tail.text then tail = require('settings').apply(tail) end
+if not first or first.tail.text ~= tail.text then tail = require('history/settings').apply(tail) end
 -- The scripts of all releases cut a lease to its stored ttl (rules.md: a clock set back).
 if length > tail.ttl then
-  local tail_writer = require('tail_writer')
+  local tail_writer = require('storage/tail_writer')
   tail = tail_writer.with_note(tail_writer.new({ttl = length}, tail), 'requested_ttl', tail.ttl)
 end
 
@@ -25,11 +25,11 @@ local renewal = {
   tail = tail, fence = fence, ends = clock.now + length, slot = tonumber(ARGV[3] or ''), schedule = ARGV[7],
   stopping = ARGV[4] == '1',  -- the work runs on although it was told to stop
 }
-if is_part then return require('renew_parts').one(renewal) end
+if is_part then return require('lease/renew_split').one(renewal) end
 local locks, foreign = store.read_all()
 if foreign then return foreign end
 if not holds_all(locks, tail.id, fence) then
-  if require('resharding').refusal() then return require('renew_parts').all(renewal) end
+  if require('storage/resharding').refusal() then return require('lease/renew_split').all(renewal) end
   return require('renew_slow')(locks, renewal)
 end
 local left = math.huge

@@ -2,18 +2,18 @@
 -- reset ID FORCE BY WAITERS BACK [TOKEN RETIRE]: revoke a lease (rules.md: a reset waits), release a
 -- script's lease for it (rules.md: by token), cancel the waiters, or retire the job.
 
-local cancellations = require('cancellations')
-local clock = require('clock')
-local context = require('context')
-local end_lease = require('end_lease')
-local holders = require('holders')
-local parts = require('parts')
-local queue = require('queue')
-local record = require('record')
-local requests = require('requests')
-local scheduler = require('scheduler')
-local store = require('store')
-local tail_writer = require('tail_writer')
+local cancellations = require('queue/cancellations')
+local clock = require('storage/clock')
+local context = require('queue/context')
+local end_lease = require('lease/end_lease')
+local holders = require('lease/holders')
+local parts = require('storage/parts')
+local queue = require('queue/queue')
+local record = require('storage/record')
+local requests = require('storage/requests')
+local scheduler = require('queue/scheduler')
+local store = require('storage/store')
+local tail_writer = require('storage/tail_writer')
 
 local now = clock.now
 local id = ARGV[1]  -- of the holder to revoke, or ''
@@ -50,7 +50,7 @@ local function revoke(ctx, holder)
   if running then queue.notify(request, releases and 'released' or 'revoked ' .. by) end
   for _, key in ipairs(releases and request.keys or {}) do
     -- In case the process that renews the lease misses the message.
-    require('expiring').set(key .. ':freed:' .. request.id, '', string.format('%.0f', holder.tail.ttl or 60000))
+    require('storage/expiring').set(key .. ':freed:' .. request.id, '', string.format('%.0f', holder.tail.ttl or 60000))
   end
   return request.keys
 end
@@ -90,9 +90,9 @@ if clock.refusal then return clock.refusal end
 local ctx, key = context.new(), KEYS[1]
 local lock = store.read(key)
 if not lock then return parts.refuse(key) end
-local moving = require('resharding').refusal()
+local moving = require('storage/resharding').refusal()
 if moving then return moving end
-if retires then return {'ok', require('lifecycle').retire(lock) and record.VACANT or '', 0, 0} end
+if retires then return {'ok', require('schedule/lifecycle').retire(lock) and record.VACANT or '', 0, 0} end
 local holder, state, left, keys = id ~= '' and holders.find(lock, id), '', 0, {key}
 if holder and math.max(holder.ends, holder.kept) > now then
   state, left = holder.state, holder.ends - now

@@ -21,8 +21,8 @@
 
 #include "notation.h"
 
-#include "base/deadline.h"
-#include "base/failure.h"
+#include "base/error/failure.h"
+#include "base/time/deadline.h"
 #include "redis/session/session.h"
 #include "support/clock.h"
 

@@ -10,7 +10,7 @@
 
 #include "support/test.h"
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "run/descriptor/witness.h"
 #include "support/subject.h"
 

@@ -11,9 +11,9 @@
 #include <sys/syscall.h>
 #include <sys/utsname.h>
 
-#include "base/kernel.h"
-#include "base/proc.h"
-#include "base/token.h"
+#include "base/os/kernel.h"
+#include "base/os/proc.h"
+#include "lock/token.h"
 #include "run/child.h"
 #include "run/supervise/page.h"
 #include "run/supervise/ping.h"

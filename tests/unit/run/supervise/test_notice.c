@@ -7,9 +7,9 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "base/duration.h"
-#include "base/schedule.h"
 #include "base/syslog.h"
+#include "base/time/duration.h"
+#include "base/time/schedule.h"
 #include "lock/backend.h"
 #include "run/child.h"
 #include "run/supervise/renewal.h"

@@ -8,7 +8,7 @@
 
 #include <limits.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 #include "run/testing.h"
 
 #define SCRIPT .locked = true, .losable = true

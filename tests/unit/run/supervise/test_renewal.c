@@ -16,7 +16,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include "base/task.h"
+#include "base/os/task.h"
 #include "lock/backend.h"
 #include "run/session.h"
 #include "run/transcript.h"

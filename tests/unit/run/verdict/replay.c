@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 
 #define SESSION 50
 #define SECOND (1000 * DEADLINE_MS)

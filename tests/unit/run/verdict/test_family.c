@@ -8,7 +8,7 @@
 
 #include "support/test.h"
 
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 
 #define PARENT 1
 #define PIPE(number) ((struct proctab_stream){ PROCTAB_PIPE, (number) })

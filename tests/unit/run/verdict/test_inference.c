@@ -6,7 +6,7 @@
 
 #include "support/test.h"
 
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 
 #define BIT(name) SIGNAL_BIT(SIG##name)
 

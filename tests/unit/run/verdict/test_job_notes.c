@@ -9,7 +9,7 @@
 
 #include "support/test.h"
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "run/verdict/interrupt.h"
 
 #define SECOND (1000 * DEADLINE_MS)

@@ -7,7 +7,7 @@
 
 #include "support/test.h"
 
-#include "base/deadline.h"
+#include "base/time/deadline.h"
 #include "support/subject.h"
 
 static struct tree tree;

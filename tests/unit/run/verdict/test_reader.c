@@ -9,7 +9,7 @@
 
 #include "support/test.h"
 
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 #include "run/verdict/family.h"
 #include "run/verdict/sample.h"
 #include "support/subject.h"

@@ -6,7 +6,7 @@
 
 #include "support/test.h"
 
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 
 #define KEYBOARD (SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT))
 #define SHELL .traits = { .caught = SIGNAL_BIT(SIGCHLD), .asleep = true }

@@ -10,7 +10,7 @@
 
 #include "support/test.h"
 
-#include "base/task.h"
+#include "base/os/task.h"
 
 #define ROUNDS 1000
 

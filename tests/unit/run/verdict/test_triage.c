@@ -6,7 +6,7 @@
 
 #include "support/test.h"
 
-#include "base/signal_names.h"
+#include "base/os/signal_names.h"
 
 #define TERM SIGNAL_BIT(SIGTERM)
 #define SESSION .left_session = true

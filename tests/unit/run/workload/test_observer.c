@@ -7,7 +7,7 @@
 #include <sys/syscall.h>
 #include <sys/utsname.h>
 
-#include "base/kernel.h"
+#include "base/os/kernel.h"
 #include "run/child.h"
 #include "run/workload/descriptors.h"
 

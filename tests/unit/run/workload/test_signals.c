@@ -18,10 +18,10 @@
 
 #include <cmocka.h>
 
-#include "base/deadline.h"
-#include "base/kernel.h"
-#include "base/signal_names.h"
-#include "base/task.h"
+#include "base/time/deadline.h"
+#include "base/os/kernel.h"
+#include "base/os/signal_names.h"
+#include "base/os/task.h"
 #include "run/workload/init.h"
 #include "run/workload/signals.h"
 #include "support/needs.h"

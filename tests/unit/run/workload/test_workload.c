@@ -14,7 +14,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
-#include "base/kernel.h"
+#include "base/os/kernel.h"
 #include "lock/backend.h"
 #include "run/child.h"
 #include "run/session.h"

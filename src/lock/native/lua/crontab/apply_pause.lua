@@ -3,8 +3,8 @@
 -- (rules.md: a paused crontab).  TEXT is the roster's field `pause`.  IS_NEW: the job was not scheduled
 -- before this request.
 
-local jobs = require('jobs')
-local now = require('clock').now
+local jobs = require('storage/jobs')
+local now = require('storage/clock').now
 
 -- The roster and the job may be on nodes whose clocks differ.
 local SKEW_MS = 60000
@@ -27,7 +27,7 @@ return function(key, text, is_new)
   local is_paused = till > now and till > given
   if not is_paused and not is_new then return end
 
-  local pauses = require('pauses')
+  local pauses = require('schedule/pauses')
   local list = pauses.decode(redis.pcall('GET', key .. jobs.PAUSE))
   local last, current = list[#list], pauses.current(list)
   if current then

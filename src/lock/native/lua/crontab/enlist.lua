@@ -4,12 +4,12 @@
 -- lock/roster_jobs.h describes the actions.  TEXT is the state to import, or else the crontab's pause.
 
 local blocks = require('crontab/blocks')
-local calls = require('calls')
-local claims = require('claims')
-local clock = require('clock')
-local jobs = require('jobs')
-local resharding = require('resharding')
-local schedules = require('schedules')
+local calls = require('schedule/calls')
+local claims = require('schedule/claims')
+local clock = require('storage/clock')
+local jobs = require('storage/jobs')
+local resharding = require('storage/resharding')
+local schedules = require('schedule/schedules')
 
 local MINUTE = 60000
 local now, action, host_minute = clock.now, ARGV[1], tonumber(ARGV[3] or '') or 0
@@ -29,7 +29,7 @@ local function define(call)
   local since, attempts = job.definition.since or 0, job.definition.attempts or 1
   local restarts = is_new or since > now + MINUTE
   if not restarts and call.definition.rule == job.definition.rule and call.attempts == attempts then return since end
-  local rules = require('rules')
+  local rules = require('schedule/rules')
   local new, old = rules.decode(call.definition.rule), rules.decode(job.definition.rule)
   local replaces = action == 'replace' or action == 'amend' and new.expressions >= old.expressions
   if not restarts and not replaces then return since end
@@ -43,7 +43,7 @@ local function define(call)
   end
   job.definition = {rule = call.definition.rule, host = call.host, since = since, attempts = call.attempts}
   schedules.write(job)
-  if is_new then require('lifecycle').listed(job.key) end
+  if is_new then require('schedule/lifecycle').listed(job.key) end
   return since
 end
 
@@ -63,7 +63,8 @@ local function state_of(call)
   end
   -- rules.md: a stopped attempt
   local last = call.job.last
-  local may_be_stopped = call.attempts > 1 and last.status == '-' and require('holders').is_running(KEYS[1], last.id)
+  local may_be_stopped = call.attempts > 1 and last.status == '-' and
+    require('lease/holders').is_running(KEYS[1], last.id)
   if call.verdict.may_retry or may_be_stopped then return 'open' end
   return 'done'
 end
@@ -83,14 +84,14 @@ local function answer(call)
   call.definition = call.job.definition
   local state = state_of(call)
   local may_pile_up = state == 'unclaimed' and call.job.limit ~= 1
-  return state, may_pile_up and require('pile').claim_warning(call.job, host_minute .. ' ' .. call.host) or nil
+  return state, may_pile_up and require('schedule/pile').claim_warning(call.job, host_minute .. ' ' .. call.host) or nil
 end
 
 -- The actions that define nothing.  JOB is nil if it is damaged; then it has no state to move.
 local actions = {}
 
 function actions.drop()
-  require('lifecycle').drop(KEYS[1])
+  require('schedule/lifecycle').drop(KEYS[1])
   return 'done'
 end
 
@@ -118,15 +119,15 @@ end
 
 function actions.describe(job)
   if not job then return 'done' end
-  return 'done', require('rules').decode(job.definition.rule).schedule
+  return 'done', require('schedule/rules').decode(job.definition.rule).schedule
 end
 
 -- Only the leases can tell: a dropped job has no caller, and another host may have made the last claim.
 function actions.running()
-  local host, lock = calls.decode(ARGV[2]).host, require('store').read(KEYS[1], true)
+  local host, lock = calls.decode(ARGV[2]).host, require('storage/store').read(KEYS[1], true)
   if not lock then return 'done' end
-  for _, run in ipairs(lock.sharing and require('pile').runs_of(KEYS[1]) or {lock}) do
-    if require('holders').may_run(run) and run.ends > now and run.tail.host == host then return 'open' end
+  for _, run in ipairs(lock.sharing and require('schedule/pile').runs_of(KEYS[1]) or {lock}) do
+    if require('lease/holders').may_run(run) and run.ends > now and run.tail.host == host then return 'open' end
   end
   return 'done'
 end

@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: MIT
 -- The entry of one host: the codec of its line in the roster's field `members` (protocol.md, "Crontabs").
 
-local now = require('clock').now
+local now = require('storage/clock').now
 
 local LINE = '((%d+) (%a+) (%x+) (%d+) (%S+) (%d+) (%d+ %d+ %d+ %d+ %S+ %S+) ([^\n]*)\n)'
 local LONGEST_LIFE = 600000  -- rules.md: a clock set back

@@ -17,7 +17,9 @@ end
 function fields.set(name, text)
   if fields.find(name) == text then return end
   -- This must be the first write (rules.md: a full server).
-  if not is_prolonged then is_prolonged = redis.call('PEXPIRE', KEYS[1], require('retention_other').ROSTER) == 1 end
+  if not is_prolonged then
+    is_prolonged = redis.call('PEXPIRE', KEYS[1], require('storage/retention_other').ROSTER) == 1
+  end
   redis.call('HSET', KEYS[1], name, text)
   cache[name] = text
 end

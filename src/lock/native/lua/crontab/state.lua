@@ -2,7 +2,7 @@
 -- The codec of the roster's field `state` (protocol.md, "Crontabs").  A damaged one starts anew.
 
 local fields = require('crontab/fields')
-local now = require('clock').now
+local now = require('storage/clock').now
 
 local NUMBERS = {'revision', 'minute', 'updated', 'dispatched', 'retries', 'leftovers', 'missed', 'start_from',
   'retry_from', 'extras', 'differs'}
@@ -11,7 +11,7 @@ local states = {}
 
 -- rules.md: a claim from the future
 function states.is_too_far_ahead(time)
-  return time > now + require('clock').MAX_AHEAD_MS
+  return time > now + require('storage/clock').MAX_AHEAD_MS
 end
 
 function states.read()

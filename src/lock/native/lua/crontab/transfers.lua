@@ -7,11 +7,11 @@
 -- A pass that has read a later REVISION of the roster, and still finds the job there, lifts the block.
 
 local blocks = require('crontab/blocks')
-local jobs = require('jobs')
-local now = require('clock').now
-local parts = require('parts')
-local retention = require('retention')
-local schedules = require('schedules')
+local jobs = require('storage/jobs')
+local now = require('storage/clock').now
+local parts = require('storage/parts')
+local retention = require('storage/retention')
+local schedules = require('schedule/schedules')
 
 local BLOCK_MS = 120000  -- covers a host whose clock is ahead
 local WAITERS_CHECKED = 10
@@ -46,7 +46,7 @@ end
 
 local function has_waiter(key)
   for _, entry in ipairs(parts.list(key .. ':queue', key .. ':waiters', WAITERS_CHECKED - 1)) do
-    local waiter = require('queue').decode(entry.text)
+    local waiter = require('queue/queue').decode(entry.text)
     if waiter and waiter.due > now then return true end
   end
   return false
@@ -54,9 +54,9 @@ end
 
 -- Whether the lock KEY has a holder or a waiter, or --min-hold keeps it.
 function transfers.is_in_use(key)
-  local lock = require('store').read(key, true)
+  local lock = require('storage/store').read(key, true)
   if not lock then return false end
-  return require('leases').is_taken(lock) or parts.score(key .. ':leases', '-1') > now or has_waiter(key)
+  return require('lease/leases').is_taken(lock) or parts.score(key .. ':leases', '-1') > now or has_waiter(key)
 end
 
 -- The counterpart cannot see the running attempt of JOB, and would report it as vanished.
@@ -78,7 +78,7 @@ function transfers.export(job, counterpart, minute, revision)
   end
   store_block(job, {due = math.max(minute + BLOCK_MS, job.last.due), count = 1, status = '0'}, revision)
   local schedule, pause = jobs.schedule(job.key).text, parts.text(job.key, jobs.PAUSE)
-  local keep_summary = (require('settings').read(job.key) or {}).keep_summary
+  local keep_summary = (require('history/settings').read(job.key) or {}).keep_summary
   return string.format('%d %d %.0f ', #schedule, #pause, keep_summary or retention.SCHEDULED)
     .. schedule .. pause .. parts.text(job.key, jobs.SUMMARY)
 end
@@ -106,19 +106,19 @@ end
 -- Let JOB continue from the state TEXT, and describe that.  Returns false if a later pass has moved JOB itself.
 function transfers.import(job, text, revision)
   if not transfers.unblock(job, revision) then return false end
-  local state, pauses = decode(text, job.key), require('pauses')
+  local state, pauses = decode(text, job.key), require('schedule/pauses')
   local old = state.job
   lift(old)
   if not is_as_recent(job.last, old.last) then
     job.last, job.before = old.last, old.last
     if state.summary:find('^%d') then
-      require('expiring').set(job.key .. jobs.SUMMARY, state.summary, state.summary_life)
+      require('storage/expiring').set(job.key .. jobs.SUMMARY, state.summary, state.summary_life)
     end
   end
   if job.last.fence == old.last.fence then job.result, job.limit, job.caller = old.result, old.limit, old.caller end
   if old.definition.rule ~= '' then job.definition = old.definition end
   schedules.write(job)
-  if state.summary_life == retention.SCHEDULED then require('lifecycle').listed(job.key) end
+  if state.summary_life == retention.SCHEDULED then require('schedule/lifecycle').listed(job.key) end
   local list = pauses.decode(state.pause)
   pauses.write(job.key, list)
   return describe(pauses.current(list), old.last)

@@ -50,7 +50,7 @@ function versions.legacy_retry_from()
   local earliest
   for _, version in ipairs(versions.live()) do
     local time = tonumber(fields.get('settled:' .. version))
-    if time then earliest = math.min(time, earliest or require('clock').now) end
+    if time then earliest = math.min(time, earliest or require('storage/clock').now) end
   end
   return earliest or 0
 end

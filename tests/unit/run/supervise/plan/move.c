@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <stddef.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 
 const char *
 move_name(enum move move)

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <sys/wait.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 
 /* How long netflock may take to notice a reset, or the end of a survivor. */
 #define REACTION_TIME (100 * DEADLINE_MS)

@@ -3,7 +3,7 @@
 
 #include <signal.h>
 
-#include "base/status.h"
+#include "base/error/status.h"
 
 /* More steps than this at one instant are a busy loop. */
 #define STEPS_MAX 300

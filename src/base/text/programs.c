@@ -1,0 +1,289 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/text/programs.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define DIGITS "0123456789"
+#define SCRIPT_SIZE 1024
+#define DEPTH_MAX 3 /* of shells within shells */
+
+static const struct programs_wrapper wrappers[] = {
+	{ .names = "sh bash dash ash ksh zsh",
+	    .valued = "o",
+	    .code = "cs",
+	    .shell = true },
+	{ .names = "flock",
+	    .valued = "wE",
+	    .code = "c",
+	    .operands = 1,
+	    .shell = true },
+	{ .names = "timeout", .valued = "ks", .operands = 1 },
+	{ .names = "nice ionice", .valued = "cn" },
+	{ .names = "runuser", .valued = "gsu", .code = "c", .shell = true },
+	{ .names = "env sudo", .valued = "Cgu" },
+	{ .names = "chronic cronic exec command nohup setsid time" },
+	{ .names = "python", .valued = "WX", .code = "c", .named = "m" },
+	{ .names = "php", .valued = "cd", .code = "r-", .named = "f" },
+	{ .names = "perl ruby node", .valued = "Ir", .code = "eE" },
+	{ .names = "java", .valued = "DXp" },
+};
+
+static const struct programs_tables display_tables = {
+	.wrappers = wrappers,
+	.wrapper_count = COUNT(wrappers),
+	.keywords = "if then elif else while until do ! {",
+	.builtins =
+	    "cd . source export set unset umask ulimit trap test [ [[ echo "
+	    "printf read sleep wait true false : exit for case fi done esac }",
+};
+
+/* One simple command, while its words are read. */
+struct command {
+	const struct programs_tables *tables;
+	char *list;
+	const char *visible;
+	int depth; /* 0: it is not part of a script */
+	enum { WANT_PROGRAM, WANT_VALUE, WANT_SCRIPT, WANT_NOTHING } state;
+	const struct programs_wrapper
+	    *wrapper; /* the last one so far, or NULL */
+	int operands; /* that it still takes */
+};
+
+static void read_script(const struct command *shell, const char *text);
+
+static const struct programs_wrapper *
+find_wrapper(const struct programs_tables *tables, const char *path)
+{
+	struct span name;
+
+	(void)span_before_last(span_of(path), '/', &name);
+	name = span_trim(name, DIGITS "."); /* python3.11 */
+	for (size_t i = 0; i < tables->wrapper_count; i++)
+		if (span_is_listed(tables->wrappers[i].names, name))
+			return &tables->wrappers[i];
+	return NULL;
+}
+
+static bool
+has_letter(const char *letters, char letter)
+{
+	return letters != NULL && strchr(letters, letter) != NULL;
+}
+
+/*
+ * A long option counts as its initial.  Among short ones, the first with a
+ * value takes the rest of the word, or else the next word.
+ */
+static void
+read_option(struct command *c, const char *word)
+{
+	const struct programs_wrapper *w = c->wrapper;
+	bool is_long = word[1] == '-';
+	const char *letter = word + 1 + (is_long && word[2] != '\0');
+
+	if (*letter == '\0')
+		c->state = WANT_NOTHING; /* the code is on standard input */
+	for (; *letter != '\0'; letter++) {
+		bool attached =
+		    is_long ? strchr(word, '=') != NULL : letter[1] != '\0';
+
+		if (has_letter(w->code, *letter))
+			c->state = w->shell && *letter == 'c' ? WANT_SCRIPT
+							      : WANT_NOTHING;
+		else if (has_letter(w->named, *letter))
+			c->state = attached ? WANT_NOTHING : WANT_PROGRAM;
+		else if (has_letter(w->valued, *letter))
+			c->state = attached ? WANT_PROGRAM : WANT_VALUE;
+		else if (!is_long)
+			continue;
+		return;
+	}
+}
+
+/* After a wrapper, a word with a blank is more likely a whole command. */
+static bool
+is_plausible(const struct command *c, const char *word)
+{
+	return *word != '\0' && *word != '-' &&
+	       strpbrk(word, c->wrapper != NULL ? " \t\n(" : "\t\n(") == NULL &&
+	       !(c->depth > 0 &&
+		   span_is_listed(c->tables->builtins, span_of(word))) &&
+	       strstr(c->visible, word) != NULL;
+}
+
+static void
+read_program(struct command *c, const char *word)
+{
+	const struct programs_wrapper *wrapper = find_wrapper(c->tables, word);
+	size_t used = strlen(c->list);
+
+	if (wrapper != NULL) {
+		c->wrapper = wrapper;
+		c->operands = wrapper->operands;
+		return;
+	}
+	c->state = WANT_NOTHING;
+	if (is_plausible(c, word) && used + strlen(word) + 1 < PROGRAMS_SIZE)
+		snprintf(c->list + used, PROGRAMS_SIZE - used, "%s\t", word);
+}
+
+static void
+read_word(struct command *c, const char *word)
+{
+	switch (c->state) {
+	case WANT_PROGRAM:
+		if (c->wrapper != NULL && word[0] == '-')
+			read_option(c, word);
+		else if (word[strcspn(word, "=/")] == '=' ||
+			 span_is_listed(c->tables->keywords, span_of(word)))
+			break;
+		else if (c->operands > 0)
+			c->operands--;
+		else
+			read_program(c, word);
+		break;
+	case WANT_VALUE:
+		c->state = WANT_PROGRAM;
+		break;
+	case WANT_SCRIPT:
+		c->state = WANT_NOTHING;
+		if (c->depth < DEPTH_MAX)
+			read_script(c, word);
+		break;
+	case WANT_NOTHING:
+		break;
+	}
+}
+
+/* Copy the word at P without its quotes, and return its end. */
+static const char *
+take_word(char word[static SCRIPT_SIZE], const char *p)
+{
+	size_t len = 0;
+	int open = 0; /* parentheses, as of "$(" or "<(" */
+	char quote = '\0';
+
+	for (; *p != '\0'; p++) {
+		if (*p == '\\' && quote != '\'' && p[1] != '\0') {
+			p++;
+		} else if (quote != '\0' ? *p == quote
+					 : strchr("'\"`", *p) != NULL) {
+			quote = quote != '\0' ? '\0' : *p;
+			continue;
+		} else if (quote == '\0' && (open > 0 || *p == '(')) {
+			open += (*p == '(') - (*p == ')');
+		} else if (quote == '\0' &&
+			   strchr(" \t\n;&|()<>", *p) != NULL) {
+			break;
+		}
+		if (len + 1 < SCRIPT_SIZE)
+			word[len++] = *p;
+	}
+	word[len] = '\0';
+	return p;
+}
+
+/* A here-document ends the search, since its lines are no commands. */
+static void
+read_script(const struct command *shell, const char *text)
+{
+	const struct command fresh = { .tables = shell->tables,
+		.list = shell->list,
+		.visible = shell->visible,
+		.depth = shell->depth + 1 };
+	struct command c = fresh;
+	char word[SCRIPT_SIZE];
+
+	for (const char *p = text; *p != '\0';) {
+		const char *arrow = p + strspn(p, DIGITS "&");
+
+		if (strncmp(arrow, "<<", 2) == 0)
+			return;
+		if (*arrow == '<' || *arrow == '>') {
+			p = take_word(word, arrow + strspn(arrow, "<>&| \t"));
+		} else if (*p == '#') {
+			p += strcspn(p, "\n");
+		} else if (strchr("\n;&|()", *p) != NULL) {
+			c = fresh;
+			p++;
+		} else if (*p == ' ' || *p == '\t' ||
+			   strncmp(p, "\\\n", 2) == 0) {
+			p += 1 + (*p == '\\');
+		} else {
+			p = take_word(word, p);
+			read_word(&c, word);
+		}
+	}
+}
+
+char *
+programs_list(
+    char dst[static PROGRAMS_SIZE], char *const *argv, const char *visible)
+{
+	return programs_list_with(&display_tables, dst, argv, visible);
+}
+
+char *
+programs_list_with(const struct programs_tables *tables,
+    char dst[static PROGRAMS_SIZE], char *const *argv, const char *visible)
+{
+	struct command c = {
+		.tables = tables, .list = dst, .visible = visible
+	};
+
+	dst[0] = '\0';
+	for (; *argv != NULL && c.state != WANT_NOTHING; argv++)
+		read_word(&c, *argv);
+	return dst;
+}
+
+/* "20260302" or "v1.2", but not "app1". */
+static bool
+is_versioned(struct span s)
+{
+	int digits = 0;
+
+	for (size_t i = 0; i < s.len; i++)
+		digits += s.at[i] >= '0' && s.at[i] <= '9';
+	return digits > 1;
+}
+
+static bool
+is_same_program(struct span a, struct span b)
+{
+	(void)span_strip_prefix(&a, "./");
+	(void)span_strip_prefix(&b, "./");
+	for (bool directory = false; a.len > 0 && b.len > 0; directory = true) {
+		struct span one, other;
+
+		a = span_before_last(a, '/', &one);
+		b = span_before_last(b, '/', &other);
+		if (!span_equal(one, other) &&
+		    !(directory && is_versioned(one) && is_versioned(other)))
+			return false;
+	}
+	return true;
+}
+
+static bool
+has_program(struct span list, struct span program)
+{
+	for (; list.len > 0; list = span_from(list, 1))
+		if (is_same_program(span_until(list, "\t", &list), program))
+			return true;
+	return false;
+}
+
+struct span
+programs_missing(struct span list, struct span other)
+{
+	for (; list.len > 0; list = span_from(list, 1)) {
+		struct span program = span_until(list, "\t", &list);
+
+		if (!has_program(other, program))
+			return program;
+	}
+	return span_of("");
+}

@@ -1,0 +1,288 @@
+/* SPDX-License-Identifier: MIT */
+#include "cmd/hints/suggest.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/message.h"
+#include "base/text/span.h"
+#include "cmd/call/cmd.h"
+#include "cmd/call/query.h"
+#include "cmd/call/target.h"
+#include "cmd/health/crontabs.h"
+#include "cmd/health/view.h"
+#include "cmd/hints/candidates.h"
+#include "cmd/hints/lookup.h"
+#include "cmd/hints/protocols.h"
+#include "lock/operator.h"
+#include "options/hint.h"
+
+#define MATCH_MAX 64 /* bytes of a name that narrow a walk */
+
+struct search {
+	struct suggest *request;
+	const struct lookup *lookup;
+	struct candidates candidates;
+	bool is_job; /* the typed name itself */
+};
+
+struct suggest
+suggest_begin(const struct query *q)
+{
+	bool is_read =
+	    !q->json && message_plain() && options_hint_on_terminal();
+
+	return (struct suggest){ .query = is_read ? q : NULL };
+}
+
+static bool
+is_answered(const struct suggest *s)
+{
+	return s != NULL && s->query != NULL;
+}
+
+void
+suggest_note(struct suggest *s, const char *name)
+{
+	if (is_answered(s))
+		text_add(&s->names, name, strlen(name) + 1);
+}
+
+void
+suggest_note_free(struct suggest *s, const char *name)
+{
+	if (is_answered(s))
+		text_add(&s->free_names, name, strlen(name) + 1);
+}
+
+void
+suggest_see_name(struct suggest *s, const char *name, bool in_use)
+{
+	if (is_answered(s))
+		text_format(&s->locks, "%c%s%c", in_use ? '+' : '-', name, 0);
+}
+
+/* The name that a descriptor of PATH has.  The file may be on another host. */
+static const char *
+resolve(const char *path, char dst[static PATH_MAX])
+{
+	char directory[LIMIT_NAME + 1];
+	struct span file;
+	struct span parent = span_before_last(span_of(path), '/', &file);
+	size_t len;
+
+	if (realpath(path, dst) != NULL)
+		return dst;
+	snprintf(directory, sizeof(directory), "%.*s", SPAN_ARGS(parent));
+	if (realpath(directory, dst) == NULL)
+		return NULL;
+	len = strlen(dst);
+	snprintf(dst + len, PATH_MAX - len, "/%.*s", SPAN_ARGS(file));
+	return dst;
+}
+
+static bool
+is_lock(const struct view *v)
+{
+	const struct snapshot *lock = v->lock;
+	bool holds_data = lock->holder_count > 0 && lock->holders[0].data;
+
+	return !view_is_unknown(v) && !lock->foreign && !holds_data &&
+	       lock->bad_key.len == 0;
+}
+
+static void
+add_candidate(void *search, const struct view *v)
+{
+	struct search *s = search;
+
+	if (is_lock(v))
+		candidates_add(&s->candidates, v->lock->name,
+		    snapshot_state(v->lock) != SNAPSHOT_FREE);
+}
+
+static void
+learn_typed(void *search, const struct view *v)
+{
+	struct search *s = search;
+
+	s->candidates.is_known = is_lock(v);
+	s->is_job = v->is_job;
+}
+
+static void
+inspect(struct search *s, const char *name,
+    void (*take)(void *search, const struct view *v))
+{
+	struct operator* server = s->lookup->server;
+	struct failure ignored;
+	struct snapshot lock;
+	struct view v;
+
+	if (!cmd_name_fits(server->backend, name) ||
+	    operator_inspect(server, name, 0, &lock, &ignored) != RESULT_OK)
+		return;
+	v = view_of(&lock);
+	take(s, &v);
+	snapshot_free(&lock);
+}
+
+static void
+search_crontab(struct search *s)
+{
+	const struct crontabs_visitor visitor = {
+		.job = add_candidate, .draining = add_candidate, .arg = s
+	};
+	struct operator* server = s->lookup->server;
+	struct roster roster = { .name = s->candidates.typed };
+	struct failure ignored;
+
+	if (strlen(roster.name) < LIMIT_NAME &&
+	    crontabs_read(server, ROSTER_READ_NAMES, &roster, &ignored) ==
+		RESULT_OK)
+		(void)crontabs_each_job(server, &roster, &visitor, &ignored);
+	roster_free(&roster);
+}
+
+void
+suggest_see(struct suggest *s, const struct snapshot *lock)
+{
+	char crontab[LIMIT_NAME + 1];
+	struct view v;
+
+	if (!is_answered(s))
+		return;
+	v = view_of(lock);
+	if (is_lock(&v)) {
+		suggest_see_name(
+		    s, lock->name, snapshot_state(lock) != SNAPSHOT_FREE);
+	} else if (target_may_be_roster(lock)) {
+		snprintf(crontab, sizeof(crontab), "%.*s",
+		    (int)lock->name_len - 1, lock->name);
+		suggest_see_name(s, crontab, false);
+	}
+}
+
+static bool
+found(void *search, const struct snapshot *lock)
+{
+	struct search *s = search;
+
+	suggest_see(s->request, lock);
+	return lookup_has_time(s->lookup);
+}
+
+/* Where any key may be a lock, only those with the last part are read. */
+static void
+walk_all(struct search *s)
+{
+	const char *typed = s->candidates.typed;
+	char match[MATCH_MAX + sizeof("**")] = "*";
+	struct operator_walk walk = {
+		.exact = true, .match = match, .found = found, .arg = s
+	};
+	struct failure ignored;
+	struct span last;
+
+	span_before_last(span_trim_end(span_of(typed), "/"), '/', &last);
+	if (s->request->names.len == strlen(typed) + 1)
+		snprintf(match, sizeof(match), "*%.*s*",
+		    last.len < MATCH_MAX ? (int)last.len : MATCH_MAX, last.at);
+	(void)operator_list(s->lookup->server, &walk, &ignored);
+}
+
+static void
+search_all(struct search *s)
+{
+	const struct text *locks = &s->request->locks;
+
+	if (!s->lookup->server->walked)
+		walk_all(s);
+	for (size_t at = 0; at < locks->len && !locks->failed;
+	     at += strlen(locks->data + at) + 1)
+		candidates_add(&s->candidates, locks->data + at + 1,
+		    locks->data[at] == '+');
+}
+
+/* The walk comes last: it needs permission to SCAN, and can take long. */
+static void
+gather(struct search *s)
+{
+	const struct candidates *c = &s->candidates;
+
+	inspect(s, c->typed, learn_typed);
+	if (c->resolved != NULL)
+		inspect(s, c->resolved, add_candidate);
+	if (c->count == 0)
+		search_crontab(s);
+	if (c->count == 0)
+		search_all(s);
+}
+
+/* The server may have forgotten a descriptor's lock, but its name is a path. */
+static bool
+records_no_runs(const struct search *s)
+{
+	return !s->is_job &&
+	       (s->candidates.is_known || s->candidates.typed[0] == '/');
+}
+
+static void
+answer(struct suggest *request, const struct lookup *lookup, const char *name)
+{
+	char path[PATH_MAX];
+	struct search s = { .request = request,
+		.lookup = lookup,
+		.candidates = {
+		    .typed = name, .resolved = resolve(name, path) } };
+	struct text meant = { 0 };
+
+	if (protocols_suggest(lookup->server, request->query, name) > 0)
+		return;
+	gather(&s);
+	candidates_describe(&s.candidates, &meant);
+	if (meant.len > 0 && !meant.failed)
+		message_say(
+		    MESSAGE_WARNING, name, "did you mean %s?", meant.data);
+	if (request->wants_runs && records_no_runs(&s))
+		message_say(MESSAGE_WARNING, name,
+		    "the lock of a descriptor or of acquire leaves no runs, "
+		    "because netflock starts no command for it");
+	text_free(&meant);
+}
+
+static void
+answer_free(
+    struct suggest *request, const struct lookup *lookup, const char *name)
+{
+	(void)protocols_suggest(lookup->server, request->query, name);
+}
+
+static void
+answer_each(struct suggest *s, const struct lookup *lookup,
+    const struct text *names,
+    void (*give)(struct suggest *, const struct lookup *, const char *))
+{
+	for (size_t at = 0;
+	     at < names->len && !names->failed && lookup_has_time(lookup);
+	     at += strlen(names->data + at) + 1)
+		give(s, lookup, names->data + at);
+}
+
+void
+suggest_finish(struct suggest *s, struct operator* server)
+{
+	struct lookup lookup;
+
+	if (s->names.len + s->free_names.len > 0 &&
+	    lookup_begin(&lookup, server)) {
+		answer_each(s, &lookup, &s->free_names, answer_free);
+		answer_each(s, &lookup, &s->names, answer);
+		lookup_end(&lookup);
+	}
+	text_free(&s->free_names);
+	text_free(&s->names);
+	text_free(&s->locks);
+}

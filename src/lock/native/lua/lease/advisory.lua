@@ -1,0 +1,27 @@
+-- SPDX-License-Identifier: MIT
+-- A sharer whose work goes on without its lease, until a reset (rules.md: an advisory lease).  This
+-- replaces the rules of lost_lease.lua for it.  OWN is its record in LOCK, if it has one.
+
+local store = require('storage/store')
+
+local advisory = {}
+
+-- Only a release or a reset ends it.  Both leave the record, or else this key.
+function advisory.has_held(lock, request, own)
+  return not own and not redis.call('GET', lock.key .. ':freed:' .. request.id)
+end
+
+-- It displaces nobody.
+function advisory.can_restore(ctx, lock, request, own)
+  if not advisory.has_held(lock, request, own) then return false end
+  if lock.sharing then return require('lease/sharers').has_room(ctx, lock, request.limit) end
+  return store.is_free(lock)
+end
+
+-- Record RUN beside LOCK, which may have another holder.
+function advisory.release(lock, request, run)
+  local ended = {key = lock.key, lock = lock, state = run.state, fence = run.fence, ends = run.ends, tail = run.tail}
+  require('lease/sharers').archive(lock, ended, request)
+end
+
+return advisory

@@ -1,0 +1,63 @@
+-- SPDX-License-Identifier: MIT
+-- A call is the argument SCHEDULE of a request (protocol.md, "The schedule"):
+--
+--   due, attempts   the due time, and how many attempts it may have
+--   rerun           one more attempt is wanted, even if the due time is claimed
+--   definition      as in schedules.lua
+--   host, programs  the client's host and, if it sends them, the programs of its command
+--   job             the stored schedule of KEYS[1]
+
+local schedules = require('schedule/schedules')
+
+-- Ends the id of a claim that uses up no attempt (rules.md: a stopped attempt).  No client's id has a '/'.
+local STOPPED = '/stopped'
+
+-- The call in TEXT, without its job; nil if it is invalid.
+local function decode(text)
+  local due, attempts, rule, newline, host, rest = text:match('^(%d+) (%d+) ([^\n]*)(\n?)([^\n]*)(.*)$')
+  if not due or #text > 2048 then return nil end
+  return {due = due + 0, attempts = attempts + 0, rerun = attempts == '0',
+    definition = {rule = rule, host = newline ~= '' and host}, host = host, programs = rest ~= '' and rest:sub(2)}
+end
+
+-- The call, or nil and the reply that refuses the request.
+local function read(text)
+  local call = decode(text)
+  if not call then return nil, redis.error_reply('NETFLOCK bad request') end
+  local job = schedules.read(KEYS[1])
+  if not job then return nil, require('storage/parts').refuse(KEYS[1] .. require('storage/jobs').SCHEDULE) end
+  if not job.last then job.definition = call.definition end
+  if call.definition.rule == '' then call.definition = job.definition end
+  schedules.begin_if_needed(job, call.due)
+  -- An older claim in place of the last one would let that due time start again.
+  if call.rerun and job.last.count > 0 then call.due = math.max(call.due, job.last.due) end
+  call.job = job
+  return call
+end
+
+-- How many of the attempts of CALL the last claim has used up.
+local function used_attempts(call)
+  local last = call.job.last
+  local is_exempt = call.attempts ~= 1 and last.id:find(STOPPED, 1, true)
+  return is_exempt and last.count - 1 or last.count
+end
+
+-- Claim the due time of CALL for the attempt ID.  The caller writes the job.
+local function claim(call, id, fence)
+  local job = call.job
+  local earlier_attempts = job.last.due == call.due and used_attempts(call) or 0
+  job.before, job.last = job.last, {due = call.due, count = earlier_attempts + 1, status = '-', fence = fence, id = id}
+  job.caller = call.programs and {fence = fence, host = call.host, programs = call.programs}
+end
+
+-- The attempt ID has started nothing (rules.md: no start, no claim).  Returns whether it had the
+-- last claim.
+local function withdraw(call, id)
+  local job = call.job
+  local own = job.last.id == id
+  if own then job.last = job.before end
+  return own
+end
+
+return {STOPPED = STOPPED, decode = decode, read = read, used_attempts = used_attempts,
+  claim = claim, withdraw = withdraw}

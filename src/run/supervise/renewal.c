@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
+#include <sys/socket.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -39,8 +39,8 @@ struct renewal {
 	char survivors[LIMIT_SURVIVORS]; /* guarded by task_lock() */
 	struct lock_failed_run failed_run; /* ditto */
 	bool hurried;	  /* restart the thread, so that it renews at once */
-	int stop;	  /* eventfd: the thread is cancelled */
-	int news[2];	  /* pipe: struct renewal_news */
+	/* A socket pair, for news to the owner and for a cancellation. */
+	int owner_end, thread_end;
 	bool cancelled;
 	pid_t deputy;	  /* or 0 */
 	int64_t start_at; /* of the thread; DEADLINE_NEVER: it was started */
@@ -60,7 +60,7 @@ struct renewal {
 	struct backoff listen_backoff;
 };
 
-/* One packet below PIPE_BUF is never torn; a full pipe drops it. */
+/* A packet is never torn; a full socket drops it. */
 static void
 post(struct renewal *r, const struct renewal_news *news)
 {
@@ -68,7 +68,8 @@ post(struct renewal *r, const struct renewal_news *news)
 		r->report->loss[(r->report->losses + 1) % 2] = *news;
 		r->report->losses++;
 	}
-	while (write(r->news[1], news, sizeof(*news)) == -1 && errno == EINTR)
+	while (write(r->thread_end, news, sizeof(*news)) == -1 &&
+	    errno == EINTR)
 		;
 }
 
@@ -295,7 +296,7 @@ rest(struct renewal *r)
 	    r->mode == PLAN_RENEW_HOLD ? lock_watch(r->lock, fds, &wake_at) : 0;
 	bool readable = false;
 
-	fds[count] = (struct pollfd){ r->stop, POLLIN, 0 };
+	fds[count] = (struct pollfd){ r->thread_end, POLLIN, 0 };
 	fds[count + 1] = (struct pollfd){ r->timer, POLLIN, 0 };
 	until = deadline_min(r->due, wake_at);
 	if (!r->listening)
@@ -338,7 +339,7 @@ renewal_thread(void *arg)
 {
 	struct renewal *r = arg;
 
-	r->lock->interrupt_fd = r->stop;
+	r->lock->interrupt_fd = r->thread_end;
 	r->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
 	for (;;) {
 		if (deadline_now() >= r->due && !renew(r))
@@ -362,13 +363,12 @@ renewal_new(struct lock *lock, struct deadline_cell *lease,
     struct failure *f)
 {
 	struct renewal *r = calloc(1, sizeof(*r));
-	int stop = r != NULL ? eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK) : -1;
+	int ends[2];
 
-	if (stop == -1 || pipe2(r->news, O_CLOEXEC | O_NONBLOCK) == -1) {
+	if (r == NULL || socketpair(AF_UNIX,
+	    SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) == -1) {
 		failure_set(f, STATUS_OS, "cannot prepare the renewal: %s",
 		    strerror(errno));
-		if (stop != -1)
-			close(stop);
 		free(r);
 		return NULL;
 	}
@@ -378,7 +378,8 @@ renewal_new(struct lock *lock, struct deadline_cell *lease,
 	    policy->stop_timeout != policy->terms.kill_after;
 	r->report = report != NULL ? report : &r->own_report;
 	atomic_store(&r->report->running, false); /* that of a dead keeper */
-	r->stop = stop;
+	r->owner_end = ends[0];
+	r->thread_end = ends[1];
 	return r;
 }
 
@@ -451,11 +452,11 @@ int64_t
 renewal_tend(struct renewal *r, enum plan_renewal mode)
 {
 	int64_t retry_at = deadline_now() + BACK_OFF_LEAST;
-	uint64_t count = 1;
+	char byte = 0;
 
 	if ((mode != r->mode || r->hurried) && r->mode != PLAN_RENEW_OFF &&
 	    !r->cancelled) {
-		if (write(r->stop, &count, sizeof(count)) == -1)
+		if (write(r->owner_end, &byte, 1) == -1)
 			return retry_at;
 		r->cancelled = true;
 		/* It could miss that, since nothing waits for its end. */
@@ -465,7 +466,7 @@ renewal_tend(struct renewal *r, enum plan_renewal mode)
 	}
 	if (mode == PLAN_RENEW_OFF || renewal_is_running(r))
 		return DEADLINE_NEVER;
-	if (r->cancelled && read(r->stop, &count, sizeof(count)) == -1)
+	if (r->cancelled && read(r->thread_end, &byte, 1) == -1)
 		return retry_at;
 	if (r->cancelled || r->mode == PLAN_RENEW_OFF)
 		begin(r, mode);
@@ -518,11 +519,11 @@ renewal_is_running(const struct renewal *r)
 int
 renewal_fd(const struct renewal *r)
 {
-	return r->news[0];
+	return r->owner_end;
 }
 
 bool
 renewal_next(struct renewal *r, struct renewal_news *news)
 {
-	return read(r->news[0], news, sizeof(*news)) == sizeof(*news);
+	return read(r->owner_end, news, sizeof(*news)) == sizeof(*news);
 }

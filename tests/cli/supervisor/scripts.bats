@@ -795,7 +795,7 @@ is_not_held() { ! is_held; }
 	local most refused=0 kept=0
 	[ -z "${VARIANT:-}" ] || skip "a sanitizer needs more than that"
 	terms 1200
-	for most in 6 8 11 13 16 20; do
+	for most in 6 8 11 13 16 18; do
 		run --separate-stderr prlimit --nofile="$most:$most" "$NETFLOCK" acquire $TERMS --pid $$ "$lock" 3>&- 4>&-
 		if [ "$status" = 0 ]; then
 			kept=$((kept + 1))

@@ -100,7 +100,7 @@ timerfd_settime(
 		t.row.message = 0;
 		eventfd_write(t.socket, 1);
 	} else if (at == 0 || at > AT(t.row.cancel)) {
-		eventfd_write(t.lock.interrupt_fd, 1);
+		assert_int_equal(write(renewal_fd(t.renewal), "", 1), 1);
 	} else if (at > clock_now) {
 		clock_now = at;
 	}

@@ -168,17 +168,49 @@ stops() { # FORM KIND STATUS
 	kill -KILL "$JOB"
 }
 
-# bats test_tags=long
-@test "if the front dies after it has suspended the keeper, that kills the job" {
-	OPTIONS="-T 1s --stop-timeout 1h"
-	start_job command 'exec step -k'
-	hang_in openat
+# preempt_and_recover FORM SCRIPT: the front has sent TERM for the keeper, which has then come back.
+preempt_and_recover() {
+	start_job "$@"
+	hang
+	cause reset
 	wait_for_file terms
 	recover
-	wait_until is_stopped "$KEEPER"
-	kill -KILL "$FRONT"
+}
+
+@test "a keeper that recovers leaves the job to the front" {
+	OPTIONS="--stop-timeout 1h"
+	preempt_and_recover command 'exec step -k'
+	wait_for_renewal
+	wait_for_renewal
+	kill -KILL "$(<step.pid)"
+	assert_ends_with 76
+	stderr=$(<log)
+	assert_said_only lost-by-reset
+	assert_free
+}
+
+stands_in() { # FORM SIGNAL [SCRIPT]
+	preempt_and_recover "$1" "${3:-step -k; true}"
+	kill "-$2" "$FRONT"
+	netflock -w 30 "$lock" "$TOOLS/boottime" >next
 	wait_until process_gone "$(<step.pid)"
-	wait_until no_keeper
+	assert_between "$(last_beat beats)" 0 $(($(<next) / 1000000 + $(stall_ms))) "$1, $2: the last beat, in ms"
+	kill -CONT "$FRONT" 2>/dev/null || :
+	finish "$JOB"
+	wait_until no_process_left
+}
+@test "a preempted keeper stops the job before the lock passes on, if the front dies or is suspended" {
+	stands_in descriptor KILL
+	stands_in descriptor STOP
+}
+# bats test_tags=long
+@test "and so it does for a command, a script and the flock link" {
+	local form
+	for form in command script link; do
+		stands_in $form KILL
+		stands_in $form STOP
+	done
+	stands_in command KILL 'trap "exit 0" TERM; step -k & wait'
 }
 
 has_read_children() { [ "$(grep -c '/fd/2"' trace)" -ge 150 ]; }

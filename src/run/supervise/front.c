@@ -15,6 +15,7 @@
 #include "run/supervise/notice.h"
 #include "run/supervise/printer.h"
 #include "run/supervise/routing.h"
+#include "run/supervise/standby.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/relay.h"
 #include "run/workload/signals.h"
@@ -223,23 +224,28 @@ prepare(struct loop *l)
 				: DEADLINE_NEVER);
 }
 
-/*
- * Either signal keeps the keeper from running any more of its code, wherever it
- * hangs.  Its death would kill a command at once, without time to clean up.
- */
 static void
 preempt(struct front *front)
 {
 	struct loop *l = &front->loop;
 	struct page *page = l->job.page;
-	bool foreground = l->plan.policy->foreground;
 
-	kill(front->keeper, foreground ? SIGSTOP : SIGKILL);
-	atomic_store(&page->renewal.preempted, true);
+	standby_request(page, front->keeper);
+	l->job.work->keeper = front->keeper;
 	l->failure = &page->failure;
 	examine_job(l);
-	if (foreground)
-		command_inherit(l->job.work, front->keeper, page->sentry.pid);
+	if (l->plan.policy->foreground)
+		command_inherit(l->job.work, page->sentry.pid);
+}
+
+/* Whether the work has ended, or has had KILL. */
+static bool
+needs_no_standby(const struct loop *l)
+{
+	enum plan_stage stage = l->plan.stage;
+
+	return l->job.work->killing || stage == PLAN_LINGERING ||
+	       stage == PLAN_RELEASING || stage == PLAN_DONE;
 }
 
 static void
@@ -251,6 +257,8 @@ act(struct loop *l, struct plan_event *reply)
 		kill(front->keeper, SIGCONT);
 	if (l->actions.todo & PLAN_KILL_KEEPER)
 		kill(front->keeper, SIGKILL);
+	if (needs_no_standby(l))
+		workload_kill_keeper(l->job.work);
 	if ((l->actions.todo & PLAN_PREEMPT_KEEPER) ||
 	    l->actions.request == PLAN_KILL)
 		proc_limit_waits();
@@ -295,6 +303,7 @@ front_run(const struct loop_job *job, struct front_result *result)
 	struct failure *f = &result->failure;
 
 	job->page->front = getpid();
+	job->work->progress = &job->page->watchdog.progress;
 	if (tree_reserve() == -1) /* the keeper inherits them */
 		return failure_set(f, STATUS_OS,
 		    "cannot reserve file descriptors for stopping the command: "

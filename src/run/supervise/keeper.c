@@ -20,6 +20,7 @@
 #include "run/supervise/notice.h"
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
+#include "run/supervise/standby.h"
 #include "run/supervise/survivors.h"
 #include "run/verdict/sample.h"
 #include "run/workload/descriptors.h"
@@ -405,8 +406,6 @@ start_command(struct loop *l)
 
 	if (warning != NULL)
 		notice_say(l, MESSAGE_WARNING, "%s", warning);
-	/* A front that has preempted us may die before it has killed us. */
-	prctl(PR_SET_PDEATHSIG, SIGCONT);
 	if (command_start(w, l->job.command, &l->job.page->command,
 		&l->job.page->lease, l->failure) == -1)
 		return -1;
@@ -480,13 +479,13 @@ keeper_main(const struct loop_job *job, int channel)
 	k.forward.unclaimed = job->page->unclaimed;
 	k.forward.front = job->page->front;
 	k.pings = -1;
-	job->work->progress = &job->page->watchdog.progress;
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, NULL);
 	title_set_keeper(0);
 	if (start(&k, &event.began) == -1)
 		event = (struct plan_event){ .kind = PLAN_ON_NOT_STARTED,
 			.number = job->page->failure.status };
+	standby_prepare(&k.loop);
 	census_begin(&k.census, &k.loop);
 	k.survey.began = event.began;
 	k.survey.at = deadline_now() + PLAN_WARM_UP;

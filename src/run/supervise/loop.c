@@ -15,7 +15,6 @@ static void
 decide(struct loop *l, struct plan_event *event)
 {
 	struct page *page = l->job.page;
-	const struct deadline_cell *lease = &page->lease;
 	int64_t now = deadline_now(); /* first, or a stall could fake a loss */
 
 	if (l->plan.front) {
@@ -25,9 +24,7 @@ decide(struct loop *l, struct plan_event *event)
 		event->keeper_renews = atomic_load(&page->renewal.running);
 		event->main_exited = l->main_exited;
 	}
-	event->lease = (struct plan_lease){ deadline_cell_renew_at(lease),
-		deadline_cell_term_at(lease), deadline_cell_kill_at(lease),
-		deadline_cell_dead_at(lease) };
+	event->lease = page_lease(page);
 	event->executing = atomic_load(&page->command.executing);
 	event->renewing = renewal_is_running(l->renewal);
 	l->actions = plan_step(&l->plan, event, now);

@@ -62,6 +62,7 @@ struct page *page_new(const struct plan_policy *policy, int64_t lease_end);
 /* For the keeper.  Readers get a whole plan even if it is killed meanwhile. */
 void page_publish(struct page *page, const struct plan *plan);
 struct plan page_plan(const struct page *page);
+struct plan_lease page_lease(const struct page *page);
 /* The front or the keeper has received the signal NUMBER. */
 void page_note_signal(struct page *page, int number);
 

@@ -62,7 +62,7 @@ enum plan_stage {
 	PLAN_DONE,
 	/* The front, until it takes over: */
 	PLAN_WATCHING,
-	PLAN_PREEMPTING, /* the keeper is overdue, and must not run again */
+	PLAN_PREEMPTING, /* the keeper is overdue, and must stand by */
 	PLAN_REAPING,	 /* the keeper is exiting, or was killed */
 	PLAN_REPLACING	 /* a background job needs another keeper */
 };
@@ -255,6 +255,9 @@ bool plan_keeper_failed(const struct plan *p);
 /* When a FRONT that is watching must take over, by the facts in EVENT. */
 int64_t plan_overdue_at(
     const struct plan *front, const struct plan_event *event);
+/* When a preempted keeper must go on, if the front last worked at PROGRESS. */
+int64_t plan_front_overdue_at(const struct plan_policy *policy,
+    const struct plan_lease *lease, int64_t progress);
 /*
  * How long KEEPER may take to send the stop signal.  The trap of an interrupted
  * job may just have started a daemon, which only its survey can spare.

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * When the front stops waiting for the keeper (design.md: a hung keeper).  A
- * keeper may hang for as long as it has nothing to do.
+ * When the front stops waiting for the keeper, and a preempted keeper for the
+ * front (design.md: a hung keeper).  Either may hang while nothing is due.
  */
 #include "run/supervise/plan.h"
 
@@ -13,9 +13,18 @@ later(int64_t a, int64_t b)
 
 /*
  * The slack can be shorter than PLAN_PATIENCE.  Half of it after TERM is due, a
- * keeper has seen the loss.  Half of it after KILL is due, it has finished
+ * supervisor has seen the loss.  Half of it after KILL is due, it has finished
  * killing, or has renewed the lease for the survivors.
  */
+static int64_t
+late_for(const struct plan_policy *policy, const struct plan_lease *lease,
+    int64_t signal_at)
+{
+	if (policy->warn_only)
+		return DEADLINE_NEVER;
+	return signal_at + (lease->end - lease->kill_at) / 2;
+}
+
 static int64_t
 lease_deadline(const struct plan_event *e)
 {
@@ -23,10 +32,8 @@ lease_deadline(const struct plan_event *e)
 	bool term_is_past =
 	    plan_is_gone(k->lock) || k->stage == PLAN_OUTLASTING;
 
-	if (k->policy->warn_only)
-		return DEADLINE_NEVER;
-	return (term_is_past ? e->lease.kill_at : e->lease.term_at) +
-	       (e->lease.end - e->lease.kill_at) / 2;
+	return late_for(k->policy, &e->lease,
+	    term_is_past ? e->lease.kill_at : e->lease.term_at);
 }
 
 /* Whether the keeper has yet to act on a loss or a reset that stops the job. */
@@ -106,4 +113,12 @@ plan_overdue_at(const struct plan *front, const struct plan_event *event)
 	stop = later(stop_due_at(front, event), hung + PLAN_PATIENCE);
 	verdict = later(verdict_due_at(front, event), hung + PLAN_KEEPER_TIME);
 	return deadline_min(lease_deadline(event), deadline_min(stop, verdict));
+}
+
+int64_t
+plan_front_overdue_at(const struct plan_policy *policy,
+    const struct plan_lease *lease, int64_t progress)
+{
+	return later(
+	    late_for(policy, lease, lease->kill_at), progress + PLAN_PATIENCE);
 }

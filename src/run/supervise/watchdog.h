@@ -17,8 +17,8 @@
 struct watchdog {
 	int fd;
 	int64_t fires_at;
-	_Atomic int64_t due;	  /* the keeper hangs from then on ... */
-	_Atomic int64_t progress; /* ... or from then on (workload.h) */
+	_Atomic int64_t due;	  /* the keeper hangs from then on */
+	_Atomic int64_t progress; /* of the one that acts (workload.h) */
 };
 
 /* Returns 0, or -1 (errno). */

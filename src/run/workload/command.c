@@ -281,11 +281,10 @@ command_follow(struct workload *w, struct command_state *state)
 
 /* The keeper, which was the root, is found as our child. */
 void
-command_inherit(struct workload *w, pid_t keeper, pid_t sentry)
+command_inherit(struct workload *w, pid_t sentry)
 {
 	struct tree *t = w->known;
 
-	w->keeper = keeper;
 	w->inherited = true;
 	tree_identify(getpid(), &t->known[0]);
 	t->count += t->count == 0;
@@ -299,7 +298,8 @@ descendants(const struct workload *w)
 	struct tree *ours = w->known;
 
 	/* The judge needs its notes.  Without them the first signal is faster. */
-	if (w->inherited || (ours->leader == w->pid && workload_is_judged(w)))
+	if (w->inherited || (ours->leader == w->pid && workload_is_judged(w) &&
+	    ours->known[0].pid == getpid()))	/* see command_inherit() */
 		return ours;
 	if (!tree_begin(ours, getpid()))
 		return NULL;
@@ -319,25 +319,24 @@ only_daemons_left(struct workload *w)
 }
 
 /*
- * The keeper's death makes the command our child, but can hang too.  Until then
- * /proc shows the status, or 0 if it hides that.
+ * /proc shows the status, or 0 if it hides that.  Only then must the keeper
+ * die, which makes the command our child.  In a stop it dies last (standby.h).
  */
 static void
 reap_for_keeper(struct workload *w)
 {
 	int wstatus;
 
-	if (!workload_has_exited(w))
-		return;
-	if (w->keeper != 0)
-		kill(w->keeper, SIGKILL);
-	if (w->ended)
+	if (w->ended || !workload_has_exited(w))
 		return;
 	if (atomic_load(&w->command->pid) == 0 ||
-	    (kill(w->pid, 0) == -1 && errno == ESRCH))
+	    (kill(w->pid, 0) == -1 && errno == ESRCH)) {
 		wstatus = atomic_load(&w->command->wstatus);
-	else if ((wstatus = (int)proc_stat(w->pid, PROC_EXIT_CODE)) <= 0)
+	} else if ((wstatus = (int)proc_stat(w->pid, PROC_EXIT_CODE)) <= 0) {
+		if (!w->stopping || workload_signal_all(w, 0) == 0)
+			workload_kill_keeper(w);
 		return;
+	}
 	w->wstatus = wstatus;
 	w->ended = true;
 }

@@ -76,10 +76,9 @@ int command_start(struct workload *w, const struct command *c,
 /* In the front: make W stand for the command that the keeper has started. */
 void command_follow(struct workload *w, struct command_state *state);
 /*
- * After that: the KEEPER is suspended, so W is ours, with what the surveys have
- * noted.  W kills the keeper together with the command, or when that has ended.
- * The SENTRY is no part of the job.
+ * After that: W's keeper is preempted, so W is ours, with what the surveys have
+ * noted.  The SENTRY is no part of the job.
  */
-void command_inherit(struct workload *w, pid_t keeper, pid_t sentry);
+void command_inherit(struct workload *w, pid_t sentry);
 
 #endif

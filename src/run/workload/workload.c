@@ -187,8 +187,7 @@ deliver(void *arg, const struct tree_process *p)
 
 	/* A preempted keeper counts only while it has the command's status. */
 	if (p->pid == r->work->keeper) {
-		r->count += r->signal == SIGKILL &&
-		    kill(p->pid, SIGKILL) == 0 && !r->work->ended;
+		r->count += r->signal == SIGKILL && !r->work->ended;
 		return;
 	}
 	if (own != NULL && !workload_includes(r->work, r->tree, own, r->signal))
@@ -354,6 +353,13 @@ freeze(struct workload *w, int64_t end)
 	while ((now = workload_signal_all(w, SIGSTOP)) > before &&
 	    deadline_now() < end)
 		before = now;
+}
+
+void
+workload_kill_keeper(const struct workload *w)
+{
+	if (w->keeper != 0)
+		kill(w->keeper, SIGKILL);
 }
 
 int

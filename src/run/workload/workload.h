@@ -76,8 +76,8 @@ struct workload {
 	pid_t pid;	/* the command, or the script; 0: there is none yet */
 	int pidfd;	/* of a script, or in the front of a command; else -1 */
 	struct command_state *command; /* shared, if it is one */
-	bool inherited;	/* see command_inherit() ... */
-	pid_t keeper;	/* ... until that is reaped; else 0 */
+	bool inherited;	/* see command_inherit() */
+	pid_t keeper;	/* that the front has preempted, until it is reaped; or 0 */
 	int event_fd;	/* readable when reap() is due; or -1 */
 	int64_t reap_at; /* when it is due at the latest */
 	struct tree *known; /* shared by all our processes */
@@ -175,5 +175,7 @@ void workload_find_orphans(struct workload *w, struct tree *t, int signal,
  * (design.md: two empty walks).  A job that keeps forking is chased until UNTIL.
  */
 int workload_kill(struct workload *w, int64_t until);
+/* KILL the preempted keeper, if there is one.  A command dies with it. */
+void workload_kill_keeper(const struct workload *w);
 
 #endif

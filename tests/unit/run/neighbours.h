@@ -93,7 +93,7 @@ command_follow(struct workload *w, struct command_state *state)
 {
 }
 void
-command_inherit(struct workload *w, pid_t keeper, pid_t sentry)
+command_inherit(struct workload *w, pid_t sentry)
 {
 }
 bool

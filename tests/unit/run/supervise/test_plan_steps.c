@@ -1256,4 +1256,29 @@ TEST(the_verdict_tells_what_has_happened)
 	}
 }
 
+TEST(a_preempted_keeper_goes_on_when_the_front_is_late_for_kill)
+{
+	static const struct {
+		const char *name;
+		struct plan_policy policy;
+		int64_t progress, overdue_at;
+	} rows[] = {
+		{ .name = "the front has half the slack",
+		    .progress = MS(1000),
+		    .overdue_at = MS(25500) },
+		{ .name = "and 150 ms from its last progress",
+		    .progress = MS(25600),
+		    .overdue_at = MS(25750) },
+		{ .name = "with --on-lost warn, KILL is never due",
+		    .policy.warn_only = true,
+		    .overdue_at = NEVER },
+	};
+
+	for (size_t i = 0; i < COUNT(rows); i++)
+		CHECK(rows[i].name,
+		    plan_front_overdue_at(
+			&rows[i].policy, &lease, rows[i].progress),
+		    rows[i].overdue_at);
+}
+
 RUN_TESTS()

@@ -481,11 +481,12 @@ another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 	for PID in "${idle[@]}"; do finish "$PID"; done
 }
 
-@test "a keeper that searches the host for holders of a descriptor stays, and kills the job if the front dies" {
+@test "a keeper that searches the host for holders of a descriptor is not preempted for that" {
 	local idle=()
-	# The search takes 20 ms for each of the first 25 processes, and counts them.
+	# The search takes 20 ms for each of the first 25 processes, and logs who searches.
 	cat >"$S.c" <<-'END'
 		#include <fcntl.h>
+		#include <stdio.h>
 		#include <stdlib.h>
 		#include <string.h>
 		#include <sys/syscall.h>
@@ -499,7 +500,7 @@ another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 			if (atoi(path) > 0 && strstr(path, "/fd/9") != NULL && access(getenv("EXAMINED"), F_OK) == 0 && examined++ < 25) {
 				int fd = open(getenv("EXAMINED"), O_WRONLY | O_APPEND);
 
-				write(fd, "\n", 1);
+				dprintf(fd, "%d\n", (int)getpid());
 				close(fd);
 				usleep(20000);
 			}
@@ -515,11 +516,10 @@ another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 	wait_until test -s "$S.progress"
 	: >"$EXAMINED"
 	"$NETFLOCK" reset -q -w 0 "$lock" || true
-	wait_until eval '[ "$(wc -l <"$EXAMINED")" -ge 20 ]'
-	kill -KILL "$(the_front)"
-	wait_until process_gone "$PID"
 	finish "$PID"
 	assert_status 137
+	# A stall of the host is a reason to preempt it.
+	assert_between "$(sort -u "$EXAMINED" | wc -l)" 1 $(($(stall_ms) < 100 ? 1 : 2)) "processes that have searched"
 	wait_until none_of_ours
 	kill "${idle[@]}"
 	for PID in "${idle[@]}"; do finish "$PID"; done

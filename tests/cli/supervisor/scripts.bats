@@ -440,8 +440,21 @@ another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 	goes_on
 }
 
+# start_idle COUNT: unrelated processes, which a search of the host has to examine.
+start_idle() {
+	IDLE=()
+	for _ in $(seq "$1"); do
+		background sleep 1000
+		IDLE+=("$PID")
+	done
+}
+end_idle() {
+	kill "${IDLE[@]}"
+	for PID in "${IDLE[@]}"; do finish "$PID"; done
+}
+
 @test "a slow search of the host for orphans does not delay KILL, for --pid and for a descriptor" {
-	local form idle=()
+	local form
 	# While the worker has its file locked, the search takes 100 ms for each process, and counts them.
 	cat >"$S.c" <<-'END'
 		#include <fcntl.h>
@@ -462,10 +475,7 @@ another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 		}
 	END
 	export EXAMINED=$S.examined
-	for _ in $(seq 30); do
-		background sleep 1000
-		idle+=("$PID")
-	done
+	start_idle 30
 	for form in 'acquire -k 500ms --pid $$ "$lock"' '-k 500ms --name "$lock" 9'; do
 		: >"$EXAMINED"
 		rm -f "$S.progress"
@@ -477,12 +487,10 @@ another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 		assert_between "$(wc -l <"$EXAMINED")" 0 15 "processes examined before the worker was dead, with $form"
 		wait_until none_of_ours
 	done
-	kill "${idle[@]}"
-	for PID in "${idle[@]}"; do finish "$PID"; done
+	end_idle
 }
 
 @test "a keeper that searches the host for holders of a descriptor is not preempted for that" {
-	local idle=()
 	# The search takes 20 ms for each of the first 25 processes, and logs who searches.
 	cat >"$S.c" <<-'END'
 		#include <fcntl.h>
@@ -508,21 +516,17 @@ another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 		}
 	END
 	export EXAMINED=$S.examined
-	for _ in $(seq 25); do
-		background sleep 1000
-		idle+=("$PID")
-	done
+	start_idle 25
 	shimmed background sh -c 'exec 9>"$S.file"; "$NETFLOCK" --stop-timeout 2s --name "$lock" 9 && exec "$TOOLS/worker" ignore "$S.progress"'
 	wait_until test -s "$S.progress"
 	: >"$EXAMINED"
-	"$NETFLOCK" reset -q -w 0 "$lock" || true
+	"$NETFLOCK" reset -q "$lock"
 	finish "$PID"
 	assert_status 137
 	# A stall of the host is a reason to preempt it.
 	assert_between "$(sort -u "$EXAMINED" | wc -l)" 1 $(($(stall_ms) < 100 ? 1 : 2)) "processes that have searched"
 	wait_until none_of_ours
-	kill "${idle[@]}"
-	for PID in "${idle[@]}"; do finish "$PID"; done
+	end_idle
 }
 
 @test "a keeper that cannot read at first whether the script has its token goes on" {

@@ -189,6 +189,19 @@ preempt_and_recover() {
 	assert_free
 }
 
+@test "if the front then dies, the keeper kills the job at once" {
+	local died
+	OPTIONS="--stop-timeout 1h"
+	preempt_and_recover command 'step -k; true'
+	wait_for_renewal
+	kill -KILL "$FRONT"
+	died=$(boottime_ms)
+	wait_until process_gone "$(<step.pid)"
+	assert_between "$(last_beat beats)" 0 $((died + TTL / 3 + $(stall_ms))) "the last beat, in ms"
+	finish "$JOB"
+	wait_until no_process_left
+}
+
 stands_in() { # FORM SIGNAL [SCRIPT]
 	preempt_and_recover "$1" "${3:-step -k; true}"
 	kill "-$2" "$FRONT"

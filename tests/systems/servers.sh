@@ -100,7 +100,7 @@ while read -r name version package release; do
 	found=yes dir=$servers/$name-$version
 	if fetch "$release" "$dir" "$name" "$package" </dev/null; then
 		# shellcheck disable=SC2086  # a list of words
-		REDIS_SERVER=$dir/redis-server nice tests/run ${asked:-$(jobs "$name-$version")} >"$dir/log" 2>&1 </dev/null || failed=1
+		REDIS_SERVER=$dir/redis-server tests/run ${asked:-$(jobs "$name-$version")} >"$dir/log" 2>&1 </dev/null || failed=1
 		echo "$name $version ($release): $(tail -n 1 "$dir/log")"
 	else
 		echo "$name $version ($release): cannot be fetched: $(grep -m 1 -E '^(E:|error|critical) ' "$apt/log")"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=options,releases early namespaces
-# Seeded command lines, environments and configuration files have the same effects as in 1.5.0: see calls/compare.py.
+# Seeded command lines, environments and configuration files have the same effects as in 1.6.0: see calls/compare.py.
 # TEST_SEED chooses the cases.
 # shellcheck disable=SC2154,SC2016
 load ../cli/common
@@ -10,13 +10,13 @@ load released
 setup() {
 	common_setup
 	[ -z "${VARIANT:-}" ] || skip "the frozen clock must be the first library that is loaded"
-	use_release 0f13ed68
+	use_release 0d2e9024
 }
 
 # compare PROGRAM [OPTION]...
 compare() { run "$TESTS/interop/calls/compare.py" "$OLD" "$@"; }
 
-# assert_detected ASPECT CODE: a program that is 1.5.0 after the shell code CODE differs in this aspect only.
+# assert_detected ASPECT CODE: a program that is 1.6.0 after the shell code CODE differs in this aspect only.
 # The seed is fixed, because a few cases of another seed might not reach CODE.
 assert_detected() {
 	local dir=$BATS_TEST_TMPDIR
@@ -30,7 +30,7 @@ assert_detected() {
 	[[ ${lines[-2]} =~ ^differences:\ $1=[0-9]+$ ]] || fail "expected differences in $1 only"
 }
 
-@test "calls have the same status, output, messages and requests as in 1.5.0" {
+@test "calls have the same status, output, messages and requests as in 1.6.0" {
 	compare "$NETFLOCK" --allow-corrections --count 1200
 	echo "$output"
 	assert_status 0

@@ -1,23 +1,26 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=crontab,releases others=full
-# for each RELEASE: 714850b5 2378856f 0f13ed68
+# for each RELEASE: 714850b5 2378856f 0f13ed68 0d2e9024
 # Hosts with a released program and with this one share a crontab: its job names, its roster and its pauses.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031
 load ../cli/common
 load ../cli/crontab
 load released
 
-: "${RELEASE:=0f13ed68}"
+: "${RELEASE:=0d2e9024}"
 
 assert_same_jobs() {
 	assert_json_kept "$(old netflock status --all --json)" "$(netflock status --all --json)" ago_ms age_ms
 }
 
 @test "both versions generate the same names for thousands of lines" {
+	local sources
 	use_release_with_clock "$RELEASE"
+	mapfile -t sources < <(find "$RELEASED/src/base" -name programs.c -o -name mask.c)
+	assert_equal "${#sources[@]}" 2 'released sources'
 	python3 "$TESTS/interop/crontab_lines.py" "${TEST_SEED:-1}" 4000 \
-		"$HERE"/src/{base/text/programs,base/secrets/mask,crontab/parse/frozen}.c "$RELEASED"/src/base/{programs,mask}.c >"$FILE"
+		"$HERE"/src/{base/text/programs,base/secrets/mask,crontab/parse/frozen}.c "${sources[@]}" >"$FILE"
 	old names >old.names 2>/dev/null
 	new names >new.names 2>/dev/null
 	assert_between "$(wc -l <old.names)" 5000 10000 jobs

@@ -58,8 +58,13 @@ assert_uses_migrated_lock() { # COMMIT
 	assert_uses_migrated_lock 2378856f
 }
 
+# bats test_tags=long
 @test "1.5.0 uses a migrated lock, and its --once-per success survives a later failure" {
 	assert_uses_migrated_lock 0f13ed68
+}
+
+@test "1.6.0 uses a migrated lock, and its --once-per success survives a later failure" {
+	assert_uses_migrated_lock 0d2e9024
 }
 
 @test "--min-hold is kept, and reset ends it before or after the migration" {

@@ -75,8 +75,13 @@ assert_same_requests() { # COMMIT
 	assert_same_requests 2378856f
 }
 
+# bats test_tags=long
 @test "a run, a failure and a skip take the same requests as with 1.5.0" {
 	assert_same_requests 0f13ed68
+}
+
+@test "a run, a failure and a skip take the same requests as with 1.6.0" {
+	assert_same_requests 0d2e9024
 }
 
 # bats test_tags=long
@@ -138,8 +143,13 @@ assert_counted_once() { # COMMIT
 	assert_counted_once 2378856f
 }
 
+# bats test_tags=long
 @test "runs of 1.5.0 and this version in turn are each counted once" {
 	assert_counted_once 0f13ed68
+}
+
+@test "runs of 1.6.0 and this version in turn are each counted once" {
+	assert_counted_once 0d2e9024
 }
 
 assert_hand_over_counts() { # COMMIT
@@ -163,8 +173,13 @@ assert_hand_over_counts() { # COMMIT
 	assert_hand_over_counts 2378856f
 }
 
+# bats test_tags=long
 @test "a success counts if 1.5.0 hands the lock over to a run that fails" {
 	assert_hand_over_counts 0f13ed68
+}
+
+@test "a success counts if 1.6.0 hands the lock over to a run that fails" {
+	assert_hand_over_counts 0d2e9024
 }
 
 assert_summaries_add_up() { # COMMIT
@@ -203,8 +218,13 @@ assert_summaries_add_up() { # COMMIT
 	assert_summaries_add_up 2378856f
 }
 
-@test "the summaries of 1.5.0 open in both directions, and runs of both versions add up" {
+# bats test_tags=long
+@test "so do the summaries of 1.5.0" {
 	assert_summaries_add_up 0f13ed68
+}
+
+@test "the summaries of 1.6.0 open in both directions, and runs of both versions add up" {
+	assert_summaries_add_up 0d2e9024
 }
 
 assert_claims_open() { # COMMIT
@@ -242,8 +262,13 @@ assert_claims_open() { # COMMIT
 	assert_claims_open 2378856f
 }
 
-@test "the claims, attempts and kept output of 1.5.0 open in both directions" {
+# bats test_tags=long
+@test "so do the claims, attempts and kept output of 1.5.0" {
 	assert_claims_open 0f13ed68
+}
+
+@test "the claims, attempts and kept output of 1.6.0 open in both directions" {
+	assert_claims_open 0d2e9024
 }
 
 # bats test_tags=long
@@ -310,8 +335,13 @@ assert_same_health() { # COMMIT
 	assert_same_health 2378856f
 }
 
+# bats test_tags=long
 @test "1.5.0 reads the results that decide a job's health as this version does" {
 	assert_same_health 0f13ed68
+}
+
+@test "1.6.0 reads the results that decide a job's health as this version does" {
+	assert_same_health 0d2e9024
 }
 
 @test "a failed job stays failed in every view, however many readers of 1.0.0 have succeeded since" {

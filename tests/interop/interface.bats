@@ -1,19 +1,20 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=options,releases others=full
-# for each RELEASE: a1bdf3a 02ab648 a37e884 490fd1d 714850b5 2378856f 0f13ed68
+# for each RELEASE: a1bdf3a 02ab648 a37e884 490fd1d 714850b5 2378856f 0f13ed68 0d2e9024
 # The settings, exit statuses, environment and JSON of a release still work. Its program gives the expected values.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
 load ../cli/common
 load released
 
 # How many settings each release has, without the password.
-declare -gA SETTINGS=([a1bdf3a]=36 [02ab648]=44 [a37e884]=46 [490fd1d]=50 [714850b5]=50 [2378856f]=50 [0f13ed68]=50)
+declare -gA SETTINGS=([a1bdf3a]=36 [02ab648]=44 [a37e884]=46 [490fd1d]=50 [714850b5]=50 [2378856f]=50 [0f13ed68]=50
+	[0d2e9024]=50)
 
 setup() {
 	common_setup
 	$R FLUSHALL
-	use_release "${RELEASE:=0f13ed68}"
+	use_release "${RELEASE:=0d2e9024}"
 	cd "$BATS_TEST_TMPDIR" || return
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=protocol,releases others=full
-# for each RELEASE: 02ab648 a37e884 490fd1d 714850b5 2378856f 0f13ed68
+# for each RELEASE: 02ab648 a37e884 490fd1d 714850b5 2378856f 0f13ed68 0d2e9024
 # What was stored by a 1.x release, or written for it, still works. The released program gives the expected values.
 # interface.bats has the checks that apply to every release.
 # shellcheck disable=SC2153,SC2154,SC2016,SC2030,SC2031,SC2086
@@ -11,12 +11,12 @@ load released
 setup() {
 	common_setup
 	$R FLUSHALL
-	use_release "${RELEASE:=0f13ed68}"
+	use_release "${RELEASE:=0d2e9024}"
 	cd "$BATS_TEST_TMPDIR" || return
 }
 
 declare -gA ACL_PAGES=([02ab648]=man/netflock-security.7 [a37e884]=docs/security.md [490fd1d]=docs/security.md
-	[714850b5]=docs/security.md [2378856f]=docs/security.md [0f13ed68]=docs/security.md)
+	[714850b5]=docs/security.md [2378856f]=docs/security.md [0f13ed68]=docs/security.md [0d2e9024]=docs/security.md)
 PROTOCOLS="python-redis-lock redis-py redilock portalocker"
 
 # The released client_user.py loads the released Lua scripts.

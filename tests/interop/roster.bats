@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=crontab,releases others=full
-# for each RELEASE: 2378856f 0f13ed68
+# for each RELEASE: 2378856f 0f13ed68 0d2e9024
 # A release with standbys and this version read each other's rosters, and their hosts share a crontab.
 # The tests use only what the programs do and print, so they do not depend on how a roster is stored.
 # Each check_* function gets "old" and "new" in either order: the first writes the roster, and is active on host a.
@@ -10,7 +10,7 @@ load ../cli/common
 load ../cli/crontab
 load released
 
-: "${RELEASE:=0f13ed68}"
+: "${RELEASE:=0d2e9024}"
 
 # edition NUMBER: a file whose unnamed job has another name in each edition.
 edition() { crontab "EDITION=$1" '* * * * * ./note $EDITION'; }

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=schedule,releases others=full
 # Released programs share the lock of a scheduled job, and leave its claim alone.
-# for each RELEASE: 02ab648 a37e884 490fd1d 714850b5 2378856f 0f13ed68
+# for each RELEASE: 02ab648 a37e884 490fd1d 714850b5 2378856f 0f13ed68 0d2e9024
 # shellcheck disable=SC2154,SC2030,SC2031
 load ../cli/common
 load ../cli/health
@@ -11,7 +11,7 @@ load released
 setup() {
 	common_setup
 	$R FLUSHALL
-	use_release "${RELEASE:=0f13ed68}"
+	use_release "${RELEASE:=0d2e9024}"
 }
 
 # Due only in leap years, so that no test is likely to meet the next due time.

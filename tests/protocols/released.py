@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=protocol,crontab,releases limit=420
-"""In random histories, each request has the reply, messages, stored bytes and lifetimes that it has in 1.5.0 (TAP).
+"""In random histories, each request has the reply, messages, stored bytes and lifetimes that it has in 1.6.0 (TAP).
 
 usage: released.py [seconds seeds [first-seed]]      (the default first seed is $TEST_SEED, or 1)
 
@@ -24,7 +24,7 @@ from harness import HERE, START_US, Server, Tap, World, scripts  # noqa: E402
 from job_requests import JobRequests  # noqa: E402
 from roster_requests import RosterRequests  # noqa: E402
 
-RELEASED = Path(HERE, '../../build/released/0f13ed68/build/lua')
+RELEASED = Path(HERE, '../../build/released/0d2e9024/build/lua')
 SEED = int(os.environ.get('TEST_SEED') or 1)
 STEPS = 80
 COMMANDS = 'time type get set del pexpire hget hset hdel zadd zcard zrange zrank zrem zscore lpush ltrim publish pubsub'
@@ -118,13 +118,13 @@ def first_difference(compare, comparison, size, seeds):
 
 def main(seconds=40, count=1, first=SEED):
     if not RELEASED.is_dir():
-        sys.exit('Bail out! 1.5.0 is not built: run "make suite" in a full git clone')
+        sys.exit('Bail out! 1.6.0 is not built: run "make suite" in a full git clone')
     server, tap = Server(), Tap(timed=True)
     comparison = Comparison(server, {path.stem: path.read_text() for path in RELEASED.glob('*.lua')})
     tap.note(f'first seed: {first}')
     for name, compare in KINDS:
         difference, counts = first_difference(compare, comparison, seconds, range(first, first + count))
-        tap.check(not difference, f'random histories of {name} have the same outcomes as in 1.5.0', difference)
+        tap.check(not difference, f'random histories of {name} have the same outcomes as in 1.6.0', difference)
         tap.note(f'{counts.total()} requests: ' + ', '.join('%s %d' % item for item in sorted(counts.items())))
     sources = scripts()
     for what, old, new in CONTROLS:

@@ -68,8 +68,8 @@ release = $(patsubst %,build/released/%/build/netflock,$1)
 programs: $B/netflock $(if $(filter --sanitizers,$(T)),$(call units_with,sanitized),$(call units_with,tier=quick) $(fuzzers)) $(tools) \
 	$(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
 unit-programs: $(units)
-ci-programs: $(call release,0f13ed68 02ab648 a1bdf3a) programs $(units) $B/due-times build/promtool build/cron
-suite: ci-programs build/nginx build/node $(call release,2378856f 714850b5 490fd1d a37e884)
+ci-programs: $(call release,0d2e9024 02ab648 a1bdf3a) programs $(units) $B/due-times build/promtool build/cron
+suite: ci-programs build/nginx build/node $(call release,0f13ed68 2378856f 714850b5 490fd1d a37e884)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,$(if $(filter --ci,$(selection)),ci-programs,suite))
 	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B VARIANT=$(VARIANT) tests/run $(selection)
@@ -145,7 +145,7 @@ build/bench-etcd:
 bench: $B/netflock build/bench build/bench-floor $(if $(wildcard build/static/netflock),build/bench-floor-static) build/tools/rss \
 		build/tools/clockshim.so build/tools/fastclockshim.so build/tools/hostshim.so \
 		$(if $(filter start hand-over baseline jobs crontab fleet idle outage supervisor,$(T)),,build/released/714850b5/build/netflock) \
-		$(if $(filter all full baseline supervisor,$(or $(T),all)),build/optimised/0f13ed68/build/netflock) \
+		$(if $(filter all full baseline supervisor,$(or $(T),all)),build/optimised/0d2e9024/build/netflock) \
 		$(if $(filter start hand-over baseline server jobs crontab fleet idle outage supervisor,$(T)),,build/bench-etcd build/node)
 	@build/bench $B/netflock $(T)
 bench-plots:

@@ -8,7 +8,7 @@ load ../crontab
 load ../process
 
 RELEASED=$BATS_TEST_DIRNAME/../../../build/released
-CHECKING_RELEASE=0f13ed68
+CHECKING_RELEASE=0d2e9024
 
 # plain COMMAND: the only job, whose name is $lock.
 plain() {
@@ -97,6 +97,8 @@ check_tolerated_status() { # STATUSES COMMIT...
 		assert_job 'success 0 3 0 0'
 	done
 }
+@test "1.6.0 counts a tolerated status as one success" { check_tolerated_status '0 0 3' 0d2e9024; }
+# bats test_tags=long
 @test "1.5.0 counts a tolerated status as one success" { check_tolerated_status '0 0 3' 0f13ed68; }
 # bats test_tags=long
 @test "1.4.0 counts a tolerated status as one success" { check_tolerated_status '0 0 3' 2378856f; }

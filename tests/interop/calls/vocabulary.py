@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The options of 1.5.0 and values for them. It is written out, so that it does not depend on a program under test.
+"""The options of 1.6.0 and values for them. It is written out, so that it does not depend on a program under test.
 
 A valid value must not make a case slow, or its result depend on the load: no long jitter, and no short timeout.
 """

@@ -42,9 +42,9 @@ rules() {
 	echo 'base/os/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
 	echo 'base/os/timed_read|run/supervise/renewal|run/supervise/printer|run/descriptor/holders|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
 	echo 'base/os/ampersand|base/os/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/jobs/process_limit|crontab/jobs/children|crontab/mail/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
-	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/os/proc|run/workload/workload|run/workload/observer|run/workload/init|run/verdict/streams ; syscall ; system calls by their number'
+	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/os/proc|run/workload/workload|run/workload/observer|run/workload/init|run/members/streams ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'
-	echo 'run/workload/command|run/workload/workload|run/verdict/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/job_run|run/workload/signals|run/workload/terminal|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/jobs/children|crontab/mail/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
+	echo 'run/workload/command|run/workload/workload|run/members/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/job_run|run/workload/signals|run/workload/terminal|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/jobs/children|crontab/mail/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
 	echo 'run/workload/scheduling ; sched_.*|setpriority|nice ; policies and priorities'
 	echo 'main ; setlocale ; a locale (118 system calls)'
@@ -87,7 +87,7 @@ layers() {
 	echo 'run/descriptor  a lock that belongs to a file descriptor'
 	echo 'run/supervise   the front and the keeper: renewal, deadlines, signals'
 	echo 'run/workload    the processes under a lock: finding and stopping them'
-	echo 'run/verdict     which of those processes are work, and which are daemons'
+	echo 'run/members     which processes belong to a job'
 	echo 'doctor          whether a server is fit for locks, and we may use it'
 	echo 'lock/backends   the list of the lock protocols'
 	echo 'lock/native     the default protocol, and its Lua scripts'
@@ -189,7 +189,7 @@ check_layers() {
 		run run/descriptor
 		run/descriptor run/supervise
 		run/supervise run/workload
-		run/workload run/verdict
+		run/workload run/members
 		redis/topology redis/session
 		redis/session redis/tls
 		redis/tls redis/url
@@ -206,7 +206,7 @@ check_run() {
 	make_cycle options run
 	check "the plan is a pure function" "$(impure "$build"/obj/run/supervise/plan*.o 2>&1)"
 	check "the verdicts on processes are pure functions" \
-		"$(impure "$build"/obj/run/verdict/{verdict,job_notes,proctab,family,starter,triage,inference}.o 2>&1 |
+		"$(impure "$build"/obj/run/members/{verdict,job_notes,proctab,family,starter,triage,inference}.o 2>&1 |
 			grep -vE ' uses ((job_notes|proctab|family|starter|triage|moment)_.*|strcmp|__memcpy_chk)$' |
 			grep -vE ' uses (tree_(parent|session_leader|is_spared)|traits_is_(.*shell|server|timeout))$')"
 	check "the planner of a crontab is pure" \

@@ -7,9 +7,9 @@
 #include "base/os/proc.h"
 #include "base/os/title.h"
 #include "base/time/deadline.h"
-#include "run/verdict/interrupt.h"
-#include "run/verdict/moment.h"
-#include "run/verdict/tree.h"
+#include "run/members/interrupt.h"
+#include "run/members/moment.h"
+#include "run/members/tree.h"
 #include "run/workload/signals.h"
 
 /* timeout(1) and systemd signal netflock first, and the others after it. */

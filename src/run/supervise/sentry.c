@@ -12,7 +12,7 @@
 #include "base/os/title.h"
 #include "base/time/backoff.h"
 #include "base/time/deadline.h"
-#include "run/verdict/interrupt.h"
+#include "run/members/interrupt.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/observer.h"
 

@@ -10,7 +10,7 @@
 
 #include "base/os/proc.h"
 #include "base/os/signal_names.h"
-#include "run/verdict/traits.h"
+#include "run/members/traits.h"
 #include "run/workload/descriptors.h"
 
 /* These do not end a process. */

@@ -16,7 +16,7 @@
 
 #include <stdbool.h>
 
-#include "run/verdict/tree.h"
+#include "run/members/tree.h"
 
 #define OBSERVER_RUNNING (-2)
 

@@ -16,8 +16,8 @@
 #include "base/os/kernel.h"
 #include "base/os/proc.h"
 #include "lock/file/file_openers.h"
-#include "run/verdict/lineage.h"
-#include "run/verdict/traits.h"
+#include "run/members/lineage.h"
+#include "run/members/traits.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/observer.h"
 

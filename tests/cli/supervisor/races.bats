@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=supervisor
 # for each FORM: file script descriptor link command
-# The races of unit/run/verdict/scenes.h, with real processes.
+# The races of unit/run/members/scenes.h, with real processes.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
 load ../common
 load ../process

@@ -15,7 +15,7 @@
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
 #include "run/supervise/survivors.h"
-#include "run/verdict/sample.h"
+#include "run/members/sample.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/init.h"
 #include "run/workload/platform.h"

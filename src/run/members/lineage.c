@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/members/lineage.h"
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "base/os/proc.h"
+#include "base/os/title.h"
+#include "base/time/deadline.h"
+
+/* The start time and the pid are below this bit. */
+#define TAG_BASE (UINT64_C(1) << 62)
+#define PID_BITS 22
+
+void
+lineage_begin(struct lineage *l, const struct tree_process *root)
+{
+	*l = (struct lineage){
+		.tag = TAG_BASE | (root->started << PID_BITS) % TAG_BASE |
+		       (uint64_t)root->pid,
+		.began = moment_at(deadline_now(), getpid()),
+		.daemons = UINT64_MAX,
+		.root = *root,
+	};
+}
+
+static bool
+set_limit(pid_t pid, rlim_t value)
+{
+	struct rlimit limit;
+
+	if (prlimit(pid, RLIMIT_LOCKS, NULL, &limit) == -1 ||
+	    limit.rlim_max != RLIM_INFINITY)
+		return false;
+	limit.rlim_cur = value;
+	return prlimit(pid, RLIMIT_LOCKS, &limit, NULL) == 0;
+}
+
+bool
+lineage_can_tag(void)
+{
+	struct rlimit limit;
+
+	return prlimit(0, RLIMIT_LOCKS, NULL, &limit) == 0 &&
+	       set_limit(0, limit.rlim_cur);
+}
+
+void
+lineage_tag(const struct lineage *l, pid_t pid)
+{
+	if (l->tag != 0)
+		set_limit(pid, l->tag);
+}
+
+static bool
+has_limit(pid_t pid, rlim_t value)
+{
+	struct rlimit limit;
+
+	return prlimit(pid, RLIMIT_LOCKS, NULL, &limit) == 0 &&
+	       limit.rlim_cur == value;
+}
+
+void
+lineage_tag_if_free(const struct lineage *l, pid_t pid)
+{
+	if (has_limit(pid, RLIM_INFINITY))
+		lineage_tag(l, pid);
+}
+
+void
+lineage_leave(void)
+{
+	set_limit(0, RLIM_INFINITY);
+}
+
+void
+lineage_walked(struct lineage *l, bool complete)
+{
+	uint64_t now = moment_at(deadline_now(), 0).ticks;
+
+	if (complete)
+		l->daemons = now;
+	else
+		l->incomplete = now;
+}
+
+static bool
+is_related(const struct lineage *l, pid_t pid)
+{
+	return pid > 0 &&
+	       (getpgid(pid) == l->root.pid || getsid(pid) == l->root.pid ||
+		   has_limit(pid, l->tag));
+}
+
+/*
+ * The root's process group also has sentries and the later stages of the root's
+ * pipeline, and its number may have been reused.
+ */
+static bool
+is_stranger(const struct lineage *l, const struct tree_process *p)
+{
+	struct tree_process leader;
+
+	if (has_limit(p->pid, l->tag))
+		return false;
+	tree_identify(l->root.pid, &leader);
+	return leader.started > l->root.started || title_is_sentry(p->pid) ||
+	       (p->parent == l->root.parent && getsid(p->parent) == p->session);
+}
+
+/* A process whose parent is related is left to the walk from that parent. */
+bool
+lineage_is_orphan(const struct lineage *l, const struct tree_process *p)
+{
+	return l->tag != 0 && p->started != 0 && moment_precedes(l->began, p) &&
+	       is_related(l, p->pid) && !is_related(l, p->parent) &&
+	       (p->session == l->root.session || p->started >= l->daemons) &&
+	       !is_stranger(l, p);
+}
+
+void
+lineage_collect(const struct lineage *l, struct tree *t, int64_t until,
+    tree_found *found, void *arg)
+{
+	struct proc_listing all;
+	struct tree_process p;
+	pid_t pid;
+
+	if (l->tag == 0 || !proc_list(&all, "."))
+		return;
+	while ((pid = proc_next(&all)) != -1 && deadline_now() < until) {
+		if (!is_related(l, pid) || !tree_identify(pid, &p) ||
+		    tree_find(t, &p) != NULL || !lineage_is_orphan(l, &p))
+			continue;
+		if (p.started > l->incomplete)
+			p.home = l->root.session;
+		tree_graft(t, &p, found, arg);
+	}
+	proc_end(&all);
+}

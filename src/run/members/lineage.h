@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Finding the orphans of a job whose keeper is not their subreaper.  A walk of
+ * /proc misses a child whose parent dies before the next walk, and the kernel
+ * keeps no record of who forked it.  So the job's processes are tagged with a
+ * value that their descendants inherit: the soft RLIMIT_LOCKS, which Linux has
+ * not enforced since 2.4.24.
+ *
+ * sudo and su reset the tag, another user's tag cannot be read, and a finite
+ * hard limit leaves no room for one.  Such a process is still found if it is in
+ * a process group or session that the job's main process leads.
+ *
+ * Steps of use: lineage_begin(); lineage_tag(); lineage_collect() whenever the
+ * job's processes are searched for.
+ */
+#ifndef LINEAGE_H
+#define LINEAGE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#include "run/members/moment.h"
+#include "run/members/tree.h"
+
+struct lineage {
+	uint64_t tag;	     /* 0: there is none */
+	struct moment began; /* when the lock was acquired */
+	uint64_t daemons;    /* daemons older than this tick are left out */
+	uint64_t incomplete; /* the tick of the last incomplete walk; or 0 */
+	struct tree_process root;
+};
+
+/* False with such a hard limit, and in gVisor. */
+bool lineage_can_tag(void);
+/* The tag is derived from ROOT, so that all locks of a script share it. */
+void lineage_begin(struct lineage *l, const struct tree_process *root);
+void lineage_tag(const struct lineage *l, pid_t pid);
+/* The same, unless PID has the tag of another lock. */
+void lineage_tag_if_free(const struct lineage *l, pid_t pid);
+/* Remove the inherited tag from the calling process, which is no job's. */
+void lineage_leave(void);
+/*
+ * The job was just walked, and runs.  After a COMPLETE walk, the daemons among
+ * its orphans are no steps of it; without one, none is left out.  An orphan
+ * that an incomplete walk may have missed counts as a step.
+ */
+void lineage_walked(struct lineage *l, bool complete);
+/* Whether P is one of the orphans that lineage_collect() looks for. */
+bool lineage_is_orphan(const struct lineage *l, const struct tree_process *p);
+/*
+ * Add the job's orphans and their descendants to T, and pass them to FOUND.
+ * This examines every process of the host, but ends at the instant UNTIL.
+ */
+void lineage_collect(const struct lineage *l, struct tree *t, int64_t until,
+    tree_found *found, void *arg);
+
+#endif

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * A process and all that descends from it, read from /proc.  Whoever was found
+ * once belongs to the tree for good, also when its parent has ended and init
+ * has it.  Zombies are dead.  A walk is no snapshot: who forks while it is
+ * taken may be missed, so callers walk again until nothing is left.
+ *
+ * Steps of use: tree_reserve(), in time; tree_begin(); tree_walk(), then
+ * tree_lives() of each that was found, just before it is signalled.
+ */
+#ifndef TREE_H
+#define TREE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#include "run/members/triage.h"
+
+/* More than this many at once are found by the next walk. */
+#define TREE_MAX 8192
+
+/* Numbers are used again: only with its start one means the same process. */
+struct tree_process {
+	pid_t pid;
+	uint64_t started; /* clock ticks since boot; 0: /proc does not tell */
+	bool alone;	  /* when it was last seen it had one thread */
+	bool terminal;	  /* ... and a controlling terminal */
+	char role;	  /* for the tree's user; 0 at first */
+	pid_t parent, session;
+	/* For verdict.h.  A new child gets the first two from its parent. */
+	pid_t home;	  /* in this session it is in the job; -1: in none */
+	bool outside;	  /* the job, as from verdict_is_outside() */
+	bool has_lock;	  /* it has asked for the lock, or has its descriptor */
+	bool signalled;	  /* it was told to stop */
+	bool judged;	  /* it has notes */
+	struct triage_process notes;
+};
+
+struct tree {
+	pid_t spared[2]; /* not these, nor what is below them; 0: nobody */
+	pid_t leader;	 /* a session that it leads is the job's; 0: nobody */
+	size_t count;
+	size_t judged;	 /* the first place that this walk has not judged */
+	bool incomplete; /* something could not be seen now: walk again */
+	struct tree_process known[TREE_MAX]; /* the root (pid 0: none), dead or not */
+	uint16_t slots[2 * TREE_MAX]; /* hashed by pid: place in known + 1 */
+};
+
+/* Called for each process of the tree as soon as a walk has found it. */
+typedef void tree_found(void *arg, const struct tree_process *p);
+
+/* What one look at a process shows. */
+struct tree_sight {
+	enum tree_state {
+		TREE_GONE,   /* no such process, or a zombie */
+		TREE_SEEN,
+		TREE_HIDDEN, /* it lives; no more is known (hidepid) */
+		TREE_UNSURE  /* nothing was learned: look again */
+	} state;
+	pid_t parent, session;
+	uint64_t started;
+	bool terminal;	     /* it has a controlling one */
+	bool dying;	     /* it is exiting, or has a fatal signal */
+	bool alone;	     /* it has one thread */
+	bool blocked;	     /* it is hidden because reading it hangs */
+};
+typedef struct tree_sight tree_look(pid_t pid);
+
+/*
+ * Keep descriptors for walks, which must be possible even if none is free, and
+ * open /proc, which the command may unmount.  Returns 0, or -1 (errno).
+ */
+int tree_reserve(void);
+/* Free them for the walks that follow. */
+void tree_spend(void);
+
+/* Whether /proc shows us: mounted, and of our pid namespace. */
+bool tree_visible(void);
+
+/* P belongs to T from now on, if there is room. */
+void tree_add(struct tree *t, const struct tree_process *p);
+/* T's own entry for P; NULL: it is not known to belong to T. */
+struct tree_process *tree_find(struct tree *t, const struct tree_process *p);
+/* Fill P for process PID.  Returns false if /proc cannot be read. */
+bool tree_identify(pid_t pid, struct tree_process *p);
+/* T is ROOT alone.  Returns false if /proc cannot be read. */
+bool tree_begin(struct tree *t, pid_t root);
+
+/*
+ * Forget who is dead, and find who is new.  FOUND may be NULL.  Returns false
+ * if /proc shows nothing usable.
+ */
+bool tree_walk(struct tree *t, tree_found *found, void *arg);
+
+/* Add P and its descendants to T, and pass them to FOUND, which may be NULL. */
+void tree_graft(struct tree *t, const struct tree_process *p,
+    tree_found *found, void *arg);
+
+/* As of the last walk: P's parent if that is in T, else NULL. */
+struct tree_process *tree_parent(struct tree *t, const struct tree_process *p);
+/* The same for the leader of P's session. */
+struct tree_process *tree_session_leader(struct tree *t,
+    const struct tree_process *p);
+bool tree_is_spared(const struct tree_process *p);
+/* Forget the orphans that are outside the job, and their descendants. */
+void tree_forget_daemons(struct tree *t);
+
+/* Whether it is that very process still, and alive. */
+bool tree_lives(const struct tree_process *p);
+/* The same, and it is not dying. */
+bool tree_runs(const struct tree_process *p);
+/* The same as TREE_SEEN, unless that is only assumed: TREE_UNSURE. */
+enum tree_state tree_state_of(const struct tree_process *p);
+
+/*
+ * Whether P->pid belongs to T: LOOK at its parent, and so on, up to one that is
+ * known.  TREE_SEEN: it does, and P->started is set.
+ */
+enum tree_state tree_climb(struct tree *t, struct tree_process *p,
+    tree_look *look);
+
+#endif

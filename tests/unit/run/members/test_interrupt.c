@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor sanitized limit=60 */
+#include "run/members/interrupt.h"
+
+#include <signal.h>
+
+#include "support/test.h"
+
+#include "run/members/traits.h"
+
+#define EXITED(status) ((status) << 8)
+#define UNKNOWN (-1)
+#define TERM SIGNAL_BIT(SIGTERM)
+#define HUP SIGNAL_BIT(SIGHUP)
+#define USR1 SIGNAL_BIT(SIGUSR1)
+
+#define assert_decides(action, ...)                                     \
+	assert_int_equal(                                               \
+	    interrupt_decide(&(struct interrupt_facts){ __VA_ARGS__ }), \
+	    INTERRUPT_##action)
+
+TEST(an_undisturbed_job_leaves_its_processes_whatever_its_status)
+{
+	for (int status = 0; status < 256; status++)
+		assert_decides(LEAVE, .wstatus = EXITED(status));
+	assert_decides(LEAVE, .wstatus = UNKNOWN, .unwatched = true);
+	assert_decides(LEAVE, .wstatus = -2, .running = true, .kill_all = true);
+	assert_decides(LEAVE, .wstatus = EXITED(1), .received = USR1);
+}
+
+TEST(a_death_by_any_signal_stops_the_work)
+{
+	for (int number = 1; number <= 64; number++)
+		assert_decides(STOP_WORK, .wstatus = number);
+	assert_decides(STOP_WORK, .wstatus = EXITED(128 + SIGUSR1),
+	    .received = USR1, .forwarded = USR1);
+}
+
+TEST(a_deleted_file_stops_nothing)
+{
+	assert_decides(LEAVE, .wstatus = EXITED(1), .abandoned = true);
+	assert_decides(WAIT_WORK, .wstatus = SIGKILL, .abandoned = true);
+	assert_decides(WAIT_WORK, .wstatus = UNKNOWN, .waiter_died = true,
+	    .abandoned = true);
+}
+
+TEST(an_exit_after_a_stop_request_spares_daemons)
+{
+	const int requests[] = { SIGTERM, SIGINT, SIGQUIT };
+
+	for (size_t i = 0; i < 3; i++) {
+		uint64_t bit = SIGNAL_BIT(requests[i]);
+
+		assert_decides(STOP_WORK, .received = bit, .forwarded = bit);
+		assert_decides(STOP_WORK, .received = bit,
+		    .wstatus = EXITED(128 + requests[i]));
+		assert_decides(WAIT_WORK, .unwatched = true,
+		    .wstatus = EXITED(128 + requests[i]));
+	}
+	assert_decides(STOP_WORK, .wstatus = UNKNOWN, .received = TERM);
+}
+
+TEST(hup_counts_only_with_a_failure)
+{
+	assert_decides(LEAVE, .received = HUP, .forwarded = HUP);
+	assert_decides(STOP_WORK, .wstatus = EXITED(1), .received = HUP);
+}
+
+TEST(wait_all_waits_unless_netflock_got_the_fatal_signal)
+{
+	assert_decides(WAIT, .wait_all = true);
+	assert_decides(WAIT, .wait_all = true, .received = TERM);
+	assert_decides(WAIT, .wait_all = true, .wstatus = SIGKILL);
+	assert_decides(
+	    STOP_ALL, .wait_all = true, .wstatus = SIGTERM, .received = TERM);
+}
+
+TEST(kill_all_spares_nothing)
+{
+	assert_decides(STOP_ALL, .kill_all = true);
+	assert_decides(STOP_ALL, .kill_all = true, .received = TERM);
+}
+
+TEST(a_timeout_matters_only_after_a_normal_end)
+{
+	assert_decides(WAIT_TIMED, .timed = true);
+	assert_decides(WAIT_TIMED, .timed = true, .wstatus = EXITED(124));
+	assert_decides(STOP_WORK, .timed = true, .wstatus = SIGKILL);
+	assert_decides(WAIT, .timed = true, .wait_all = true);
+	assert_decides(LEAVE, .timed = true, .abandoned = true);
+	assert_decides(LEAVE, .timed = true, .wstatus = -2, .running = true);
+}
+
+TEST(an_advisory_lease_leaves_all_unless_the_user_says_otherwise)
+{
+	assert_decides(LEAVE, .advisory = true, .wstatus = SIGKILL);
+	assert_decides(STOP_WORK, .advisory = true, .received = TERM);
+	assert_decides(LEAVE, .advisory = true, .timed = true);
+	assert_decides(WAIT, .advisory = true, .wait_all = true);
+	assert_decides(STOP_ALL, .advisory = true, .kill_all = true);
+}
+
+TEST(an_inference_keeps_the_lock_but_stops_nothing)
+{
+	assert_decides(WAIT_WORK, .wstatus = UNKNOWN, .inferred = true);
+	assert_decides(WAIT_WORK, .wstatus = EXITED(129), .unwatched = true);
+	assert_decides(LEAVE, .wstatus = EXITED(128), .unwatched = true);
+}
+
+TEST(a_status_above_128_can_report_a_forwarded_signal)
+{
+	assert_decides(STOP_WORK, .wstatus = EXITED(128 + 64),
+	    .forwarded = SIGNAL_BIT(64));
+	assert_decides(LEAVE, .wstatus = EXITED(128), .forwarded = UINT64_MAX);
+	assert_decides(
+	    LEAVE, .wstatus = EXITED(128 + 65), .forwarded = UINT64_MAX);
+}
+
+TEST(a_wait_status_becomes_that_of_a_shell)
+{
+	assert_int_equal(interrupt_status(UNKNOWN), -1);
+	assert_int_equal(interrupt_status(EXITED(3)), 3);
+	assert_int_equal(interrupt_status(SIGTERM), 143);
+}
+
+#define TRAPS(...) interrupt_traps(&(struct traits){ __VA_ARGS__ })
+
+TEST(the_int_handler_of_a_shell_is_no_trap)
+{
+	const uint64_t shell = SIGNAL_BIT(SIGCHLD), key = SIGNAL_BIT(SIGINT);
+
+	assert_int_equal(TRAPS(.caught = shell | key), 0);
+	assert_int_equal(TRAPS(.caught = shell | key | TERM), key | TERM);
+	assert_int_equal(TRAPS(.caught = key), key);
+	assert_int_equal(TRAPS(.caught = HUP | USR1), HUP);
+	assert_int_equal(
+	    TRAPS(.opaque = true), TERM | HUP | key | SIGNAL_BIT(SIGQUIT));
+}
+
+RUN_TESTS()

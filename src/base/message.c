@@ -62,6 +62,7 @@ static const struct {
 	[MESSAGE_ENDED] = { "ended", &info, MESSAGE_SERVICE },
 	[MESSAGE_STOPPED] = { "other", &warning, MESSAGE_QUIET },
 	[MESSAGE_LEFT_OVER] = { "other", &warning, MESSAGE_QUIET },
+	[MESSAGE_KEPT] = { "other", &warning, MESSAGE_QUIET },
 };
 
 static const char *program = "netflock";
@@ -143,7 +144,7 @@ message_is_problem(enum message_event event)
 	bool is_about_server =
 	    event == MESSAGE_OUTAGE || event == MESSAGE_RESTORED;
 
-	if (event == MESSAGE_LEFT_OVER)
+	if (event == MESSAGE_LEFT_OVER || event == MESSAGE_KEPT)
 		return level != MESSAGE_QUIET && level != MESSAGE_VERBOSE;
 	return events[event].grade->severity <= warning.severity &&
 	    !is_about_server && event != MESSAGE_STOPPED;
@@ -378,7 +379,8 @@ put_with_priority(int severity, const char *line, size_t len)
 static void
 put(enum message_event event, char *line, size_t len, bool diverted)
 {
-	bool always = event == MESSAGE_STOPPED || event == MESSAGE_LEFT_OVER;
+	bool always = event == MESSAGE_STOPPED || event == MESSAGE_LEFT_OVER ||
+	    event == MESSAGE_KEPT;
 	bool logged;
 
 	line[len] = '\0';

@@ -64,6 +64,7 @@ enum message_event {
 	MESSAGE_ENDED,
 	MESSAGE_STOPPED,   /* always, and only to the system log */
 	MESSAGE_LEFT_OVER, /* always to the system log, and also a warning */
+	MESSAGE_KEPT,	   /* the same; a script's own stderr gets it too */
 	MESSAGE_EVENTS
 };
 
@@ -71,6 +72,8 @@ enum message_event {
 #define MESSAGE_NOT_RUN "; the command was not run"
 /* After "'netflock reset NAME' stops them". */
 #define MESSAGE_OR_NOW ", and with --now frees it at once"
+/* For a process that keeps the lock of a job that has ended. */
+#define MESSAGE_CURE "start a service with 'setsid -f'"
 #define MESSAGE_HOLDS_DATA \
 	"its key holds data, not a lock (choose another name)"
 

@@ -2,6 +2,7 @@
 #include "run/background.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -17,6 +18,16 @@
 #include "run/supervise/front.h"
 #include "run/job.h"
 #include "run/supervise/ping.h"
+
+/* O_PATH does not keep a pipe or a terminal open. */
+static int
+open_script_stderr(const struct job *job)
+{
+	pid_t pid = job->command.argv != NULL ? getpid()
+					      : job->work.lineage.root.pid;
+
+	return open(PROC_PATH("/proc/%d/fd/2", pid), O_PATH | O_CLOEXEC);
+}
 
 /* In the child.  If there is no keeper to say that it is ready we say why. */
 static _Noreturn void
@@ -34,10 +45,11 @@ keep(struct job *job)
 	if (job->work.holders != NULL)
 		close(job->fdlock.marker.fd);
 	descriptors_close_inherited();
+	job->script_stderr = open_script_stderr(job);
 	descriptors_null(job->attended ? 2 : 3);
 	if (!job->attended) /* flock reports the status of its command */
 		sentry_start_for_script(&job->page->sentry,
-		    &job->work.lineage.root);
+		    &job->work.lineage.root, &job->page->signalled);
 	setsid();
 	job->work.known->spared[0] = getpid(); /* the job may adopt us */
 	job_run(job, &result);

@@ -56,6 +56,7 @@ struct job {
 	int relay;		/* of its output (relay.h), or -1 */
 	/* A script: */
 	int link;		/* to whoever waits for the keeper (script.h), or -1 */
+	int script_stderr;	/* see struct loop_job */
 	/* A descriptor: */
 	struct fdlock fdlock;
 	bool attended;		/* flock waits for the command (background.h) */

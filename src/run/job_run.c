@@ -113,6 +113,7 @@ supervise(struct job *job, struct front_result *result)
 		.signals = &job->signals,
 		.link = job->link,
 		.attended = job->attended,
+		.script_stderr = job->script_stderr,
 		.reset_call = advice_command(reset, job->server, "reset", name),
 		.reset_now_call =
 		    advice_command(reset_now, job->server, "reset --now", name),

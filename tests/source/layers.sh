@@ -40,11 +40,11 @@ rules() {
 	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping|run/descriptor/witness|run/workload/exits ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
 	echo 'run/supervise/loop|redis/session/transport ; shutdown ; the end of a link'
 	echo 'base/os/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
-	echo 'base/os/timed_read|run/supervise/renewal|run/supervise/printer|run/descriptor/holders|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
-	echo 'base/os/ampersand|base/os/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/jobs/process_limit|crontab/jobs/children|crontab/mail/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
-	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/os/proc|run/workload/workload|run/workload/observer|run/workload/init|run/members/streams ; syscall ; system calls by their number'
+	echo 'run/supervise/renewal|run/supervise/printer|run/descriptor/holders|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
+	echo 'base/os/ampersand|base/os/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/jobs/process_limit|crontab/jobs/children|crontab/mail/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
+	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/os/proc|run/workload/workload|run/workload/observer|run/workload/init ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'
-	echo 'run/workload/command|run/workload/workload|run/members/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/job_run|run/workload/signals|run/workload/terminal|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/jobs/children|crontab/mail/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
+	echo 'run/workload/command|run/workload/workload|run/workload/published|run/members/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/stand_in|run/job_run|run/workload/signals|run/workload/terminal|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/jobs/children|crontab/mail/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
 	echo 'run/workload/scheduling ; sched_.*|setpriority|nice ; policies and priorities'
 	echo 'main ; setlocale ; a locale (118 system calls)'
@@ -204,11 +204,8 @@ check_layers() {
 check_run() {
 	local made
 	make_cycle options run
-	check "the plan is a pure function" "$(impure "$build"/obj/run/supervise/plan*.o 2>&1)"
-	check "the verdicts on processes are pure functions" \
-		"$(impure "$build"/obj/run/members/{verdict,job_notes,proctab,family,starter,triage,inference}.o 2>&1 |
-			grep -vE ' uses ((job_notes|proctab|family|starter|triage|moment)_.*|strcmp|__memcpy_chk)$' |
-			grep -vE ' uses (tree_(parent|session_leader|is_spared)|traits_is_(.*shell|server|timeout))$')"
+	check "the plan is a pure function" "$(impure "$build"/obj/run/supervise/{plan*,overdue}.o 2>&1)"
+	check "so is the rule for a job's processes" "$(impure "$build"/obj/run/members/membership.o 2>&1)"
 	check "the planner of a crontab is pure" \
 		"$(impure "$build"/obj/crontab/plan/{planner,due,role}.o 2>&1 |
 			grep -vE ' uses ((due|role|schedule)_.*|(name|text)_hash|crontab_schedule|host_ttl_ms|roster_find|strcmp)$')"

@@ -17,19 +17,30 @@ is_netflock(pid_t pid)
 	       title_of_keeper(pid) != -1 || title_is_sentry(pid);
 }
 
+struct search {
+	struct moment locked;
+	struct workload_group *suspects;
+};
+
+/* A scan_visit. */
+static bool
+examine(void *arg, pid_t pid)
+{
+	const struct search *s = arg;
+	struct tree_process p;
+
+	if (proc_hides_fds(pid) && proc_user(pid) == getuid() &&
+	    tree_identify(pid, &p) && tree_lives(&p) &&
+	    moment_precedes(s->locked, &p) && !is_netflock(pid))
+		workload_group_add(s->suspects, pid);
+	return true;
+}
+
 void
 suspects_find(struct moment locked, struct workload_group *suspects)
 {
-	struct proc_listing all;
-	struct tree_process p;
-	pid_t pid;
+	struct scan scan = { .first = locked.newest };
 
-	if (!proc_list(&all, "."))
-		return;
-	while ((pid = proc_next(&all)) != -1)
-		if (proc_hides_fds(pid) && proc_user(pid) == getuid() &&
-		    tree_identify(pid, &p) && tree_lives(&p) &&
-		    moment_precedes(locked, &p) && !is_netflock(pid))
-			workload_group_add(suspects, pid);
-	proc_end(&all);
+	scan_run(&scan, DEADLINE_NEVER, examine,
+	    &(struct search){ locked, suspects });
 }

@@ -9,7 +9,7 @@
 
 #include "run/workload/workload.h"
 
-/* Add those of our user that are younger than LOCKED.  Reads all of /proc. */
+/* Add those of our user that are younger than LOCKED.  Takes a SCAN_SLICE. */
 void suspects_find(struct moment locked, struct workload_group *suspects);
 
 #endif

@@ -4,6 +4,8 @@
 #include <signal.h>
 #include <sys/wait.h>
 
+#include "base/error/status.h"
+
 bool
 interrupt_is_stop_signal(int number)
 {
@@ -28,6 +30,19 @@ reported_signal(int wstatus)
 	return number >= 1 && number <= 64 ? SIGNAL_BIT(number) : 0;
 }
 
+bool
+interrupt_is_news(int wstatus, uint64_t seen)
+{
+	uint64_t signal;
+
+	if (wstatus == -1)
+		return seen != 0;
+	signal = WIFSIGNALED(wstatus)
+		     ? SIGNAL_BIT(WTERMSIG(wstatus))
+		     : reported_signal(wstatus) & INTERRUPT_SIGNALS;
+	return (signal & ~(seen & INTERRUPT_SIGNALS)) != 0;
+}
+
 static uint64_t
 fatal_signal(const struct interrupt_facts *facts)
 {
@@ -46,6 +61,18 @@ has_stop_request(uint64_t signals, int wstatus)
 	       ((signals & SIGNAL_BIT(SIGHUP)) != 0 && wstatus != 0);
 }
 
+/* design.md: a script's status */
+static bool
+may_be_interrupted(const struct interrupt_facts *facts)
+{
+	if (facts->wstatus == -1)
+		return true;
+	return facts->unwatched && facts->wstatus != 0 &&
+	       (facts->to_group != 0 ||
+		   has_stop_request(
+		       reported_signal(facts->wstatus), facts->wstatus));
+}
+
 static enum interrupt_action
 decide(const struct interrupt_facts *facts)
 {
@@ -62,11 +89,9 @@ decide(const struct interrupt_facts *facts)
 		return INTERRUPT_WAIT;
 	if (fatal != 0 || has_stop_request(received, facts->wstatus))
 		return INTERRUPT_STOP_WORK;
-	/* An inference is a reason to keep the lock, but not to kill. */
-	if (facts->unwatched &&
-	    has_stop_request(reported_signal(facts->wstatus), facts->wstatus))
-		return INTERRUPT_WAIT_WORK;
-	return facts->inferred ? INTERRUPT_WAIT_WORK : INTERRUPT_LEAVE;
+	/* That is a reason to keep the lock, but not to kill. */
+	return may_be_interrupted(facts) ? INTERRUPT_WAIT_WORK
+					 : INTERRUPT_LEAVE;
 }
 
 /* design.md: a deleted file */
@@ -81,7 +106,8 @@ interrupt_decide(const struct interrupt_facts *facts)
 		return INTERRUPT_LEAVE;
 	if (facts->abandoned)
 		return action != INTERRUPT_LEAVE ? INTERRUPT_WAIT_WORK : action;
-	if (action == INTERRUPT_LEAVE && facts->timed && !facts->running)
+	if (action == INTERRUPT_LEAVE && !facts->running &&
+	    interrupt_status(facts->wstatus) == STATUS_TIMEOUT)
 		return INTERRUPT_WAIT_TIMED;
 	return action;
 }

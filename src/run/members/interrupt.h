@@ -4,7 +4,7 @@
  * ended (design.md: interrupted jobs).  These are pure decisions.
  *
  * interrupt_decide() says whether the job was interrupted.  If so, its work is
- * stopped or waited for.  triage.h says which processes those are.
+ * stopped or waited for.  membership.h says which processes those are.
  */
 #ifndef INTERRUPT_H
 #define INTERRUPT_H
@@ -27,13 +27,12 @@ struct interrupt_facts {
 	int wstatus;	    /* see wait(2); -1: not known */
 	uint64_t received;  /* the SIGNAL_BITs that reached our processes */
 	uint64_t forwarded; /* those that it passed on to the command */
-	bool running;	  /* the main process has only closed the descriptor */
-	bool waiter_died; /* flock has, without reporting a status */
-	bool abandoned;	  /* the job has only ended because its file is gone */
-	bool inferred;	  /* it seems interrupted (members/inference.h) */
-	bool unwatched;	  /* the job can get signals that netflock does not */
-	bool timed;	  /* timeout(1) or the like may have cut off a step */
-	bool advisory;	  /* the job's processes need no lock */
+	uint64_t to_group; /* those that were seen to reach its process group */
+	bool running;	   /* the main process has only closed the descriptor */
+	bool waiter_died;  /* flock has, without reporting a status */
+	bool abandoned;	   /* the job has only ended because its file is gone */
+	bool unwatched;	   /* the job can get signals that netflock does not */
+	bool advisory;	   /* the job's processes need no lock */
 	bool wait_all, kill_all;
 };
 
@@ -49,6 +48,11 @@ enum interrupt_action {
 /* Whether NUMBER is one of INTERRUPT_SIGNALS. */
 bool interrupt_is_stop_signal(int number);
 enum interrupt_action interrupt_decide(const struct interrupt_facts *facts);
+/*
+ * Whether a main process that has ended with WSTATUS may have died of a signal
+ * other than those SEEN before.
+ */
+bool interrupt_is_news(int wstatus, uint64_t seen);
 /* The status that a shell gives for WSTATUS; -1 if that is not known. */
 int interrupt_status(int wstatus);
 

@@ -4,19 +4,18 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "base/os/proc.h"
 #include "base/os/title.h"
 #include "base/time/deadline.h"
 
 /* The start time and the pid are below this bit. */
 #define TAG_BASE (UINT64_C(1) << 62)
-#define PID_BITS 22
 
 void
 lineage_begin(struct lineage *l, const struct tree_process *root)
 {
 	*l = (struct lineage){
-		.tag = TAG_BASE | (root->started << PID_BITS) % TAG_BASE |
+		.tag = TAG_BASE |
+		       (root->started << MOMENT_PID_BITS) % TAG_BASE |
 		       (uint64_t)root->pid,
 		.began = moment_at(deadline_now(), getpid()),
 		.daemons = UINT64_MAX,
@@ -85,6 +84,25 @@ lineage_walked(struct lineage *l, bool complete)
 		l->incomplete = now;
 }
 
+void
+lineage_interrupted(struct lineage *l, struct moment at)
+{
+	if (at.ticks < l->daemons)
+		return;
+	if (l->unsure_from == 0)
+		l->unsure_from = l->daemons;
+	l->unsure_to = at.ticks;
+}
+
+bool
+lineage_was_orphan(const struct lineage *l, const struct tree_process *p)
+{
+	bool unsure =
+	    p->started >= l->unsure_from && p->started <= l->unsure_to;
+
+	return p->started < l->daemons && !unsure;
+}
+
 static bool
 is_related(const struct lineage *l, pid_t pid)
 {
@@ -115,27 +133,39 @@ lineage_is_orphan(const struct lineage *l, const struct tree_process *p)
 {
 	return l->tag != 0 && p->started != 0 && moment_precedes(l->began, p) &&
 	       is_related(l, p->pid) && !is_related(l, p->parent) &&
-	       (p->session == l->root.session || p->started >= l->daemons) &&
+	       (p->session == l->root.session || !lineage_was_orphan(l, p)) &&
 	       !is_stranger(l, p);
 }
 
-void
-lineage_collect(const struct lineage *l, struct tree *t, int64_t until,
+struct collection {
+	const struct lineage *lineage;
+	struct tree *tree;
+	tree_found *found;
+	void *arg;
+};
+
+/* A scan_visit. */
+static bool
+collect(void *arg, pid_t pid)
+{
+	const struct collection *c = arg;
+	const struct lineage *l = c->lineage;
+	struct tree_process p;
+
+	if (!is_related(l, pid) || !tree_identify(pid, &p) ||
+	    tree_find(c->tree, &p) != NULL || !lineage_is_orphan(l, &p))
+		return true;
+	if (p.started > l->incomplete)
+		p.home = l->root.session;
+	tree_graft(c->tree, &p, c->found, c->arg);
+	return true;
+}
+
+bool
+lineage_collect(struct lineage *l, struct tree *t, int64_t until,
     tree_found *found, void *arg)
 {
-	struct proc_listing all;
-	struct tree_process p;
-	pid_t pid;
+	struct collection c = { l, t, found, arg };
 
-	if (l->tag == 0 || !proc_list(&all, "."))
-		return;
-	while ((pid = proc_next(&all)) != -1 && deadline_now() < until) {
-		if (!is_related(l, pid) || !tree_identify(pid, &p) ||
-		    tree_find(t, &p) != NULL || !lineage_is_orphan(l, &p))
-			continue;
-		if (p.started > l->incomplete)
-			p.home = l->root.session;
-		tree_graft(t, &p, found, arg);
-	}
-	proc_end(&all);
+	return l->tag == 0 || scan_run(&l->scan, until, collect, &c);
 }

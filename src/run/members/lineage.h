@@ -21,6 +21,7 @@
 #include <sys/types.h>
 
 #include "run/members/moment.h"
+#include "run/members/scan.h"
 #include "run/members/tree.h"
 
 struct lineage {
@@ -28,7 +29,11 @@ struct lineage {
 	struct moment began; /* when the lock was acquired */
 	uint64_t daemons;    /* daemons older than this tick are left out */
 	uint64_t incomplete; /* the tick of the last incomplete walk; or 0 */
+	/* The ticks in which a step may have begun that a signal has orphaned.
+	 */
+	uint64_t unsure_from, unsure_to;
 	struct tree_process root;
+	struct scan scan;
 };
 
 /* False with such a hard limit, and in gVisor. */
@@ -46,13 +51,17 @@ void lineage_leave(void);
  * that an incomplete walk may have missed counts as a step.
  */
 void lineage_walked(struct lineage *l, bool complete);
+/* The job was last interrupted AT, which may be zeros. */
+void lineage_interrupted(struct lineage *l, struct moment at);
+/* Whether P, which no walk has found, had lost its parent undisturbed. */
+bool lineage_was_orphan(const struct lineage *l, const struct tree_process *p);
 /* Whether P is one of the orphans that lineage_collect() looks for. */
 bool lineage_is_orphan(const struct lineage *l, const struct tree_process *p);
 /*
  * Add the job's orphans and their descendants to T, and pass them to FOUND.
- * This examines every process of the host, but ends at the instant UNTIL.
+ * Returns what scan_run() does with UNTIL.
  */
-void lineage_collect(const struct lineage *l, struct tree *t, int64_t until,
+bool lineage_collect(struct lineage *l, struct tree *t, int64_t until,
     tree_found *found, void *arg);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include "base/os/proc.h"
 #include "base/time/deadline.h"
 #include "run/members/tree.h"
 
@@ -15,6 +16,42 @@ moment_at(int64_t instant, pid_t newest)
 	int64_t tick = 1000 * DEADLINE_MS / sysconf(_SC_CLK_TCK);
 
 	return (struct moment){ (uint64_t)(instant / tick), newest };
+}
+
+struct moment
+moment_now(void)
+{
+	pid_t newest = proc_newest();
+	struct moment now = moment_at(deadline_now(), newest);
+
+	now.ticks += newest == 0; /* only the next tick is surely later */
+	return now;
+}
+
+struct moment
+moment_later(struct moment a, struct moment b)
+{
+	if (a.ticks != b.ticks)
+		return a.ticks > b.ticks ? a : b;
+	return a.newest > b.newest ? a : b;
+}
+
+void
+moment_store_now(struct moment_cell *cell)
+{
+	struct moment now = moment_now();
+
+	atomic_store(
+	    &cell->bits, now.ticks << MOMENT_PID_BITS | (uint64_t)now.newest);
+}
+
+struct moment
+moment_load(const struct moment_cell *cell)
+{
+	uint64_t bits = atomic_load(&cell->bits);
+
+	return (struct moment){ bits >> MOMENT_PID_BITS,
+		(pid_t)(bits % (UINT64_C(1) << MOMENT_PID_BITS)) };
 }
 
 bool

@@ -6,9 +6,13 @@
 #ifndef MOMENT_H
 #define MOMENT_H
 
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
+
+/* Linux has no pid with more bits. */
+#define MOMENT_PID_BITS 22
 
 struct tree_process;
 
@@ -18,6 +22,18 @@ struct moment {
 	pid_t newest; /* the last pid before it; 0: the start of the tick */
 };
 
+#define MOMENT_NEVER ((struct moment){ UINT64_MAX, 0 })
+
+/* A moment that processes share. */
+struct moment_cell {
+	_Atomic uint64_t bits;
+};
+
+/* No process that exists already starts after this. */
+struct moment moment_now(void);
+struct moment moment_later(struct moment a, struct moment b);
+void moment_store_now(struct moment_cell *cell);
+struct moment moment_load(const struct moment_cell *cell);
 /* INSTANT is on the clock of deadline_now(). */
 struct moment moment_at(int64_t instant, pid_t newest);
 /* Whether P started after M.  True if /proc hides the start. */

@@ -51,7 +51,7 @@ static bool
 unclear(int error)
 {
 	return error != ENOENT && error != ESRCH && error != EACCES &&
-	    error != EPERM;
+	       error != EPERM;
 }
 
 /*
@@ -65,14 +65,12 @@ look(pid_t pid)
 	bool zombie;
 
 	if (proc_stat_all(pid, stat) == -1) {
-		bool blocked = errno == ETIMEDOUT;
-
-		if (unclear(errno) && !blocked)
+		if (unclear(errno))
 			return (struct tree_sight){ .state = TREE_UNSURE };
 		if (kill(pid, 0) == -1 && errno == ESRCH)
 			return (struct tree_sight){ .state = TREE_GONE };
 		return (struct tree_sight){ .state = TREE_HIDDEN,
-			.session = getsid(pid), .blocked = blocked };
+			.session = getsid(pid) };
 	}
 	zombie = stat[PROC_STATE] == 'Z';
 	if ((zombie || stat[PROC_STATE] == 'X') && stat[PROC_THREADS] <= 1)
@@ -85,10 +83,9 @@ look(pid_t pid)
 		.parent = (pid_t)stat[PROC_PARENT],
 		.session = (pid_t)stat[PROC_SESSION],
 		.started = (uint64_t)stat[PROC_START_TICKS],
-		.terminal = stat[PROC_TERMINAL] != 0,
 		.dying = (stat[PROC_PENDING] & KILL_PENDING) != 0 ||
-		    (stat[PROC_FLAGS] & SIGNALED) != 0 ||
-		    (!zombie && (stat[PROC_FLAGS] & PROC_EXITING) != 0),
+			 (stat[PROC_FLAGS] & SIGNALED) != 0 ||
+			 (!zombie && (stat[PROC_FLAGS] & PROC_EXITING) != 0),
 		.alone = stat[PROC_THREADS] == 1 };
 }
 
@@ -103,7 +100,6 @@ update(struct tree_process *p, const struct tree_sight *sight)
 	if (sight->state == TREE_HIDDEN)
 		return;
 	p->parent = sight->parent;
-	p->terminal = sight->terminal;
 }
 
 #define SLOTS ((size_t)2 * TREE_MAX)
@@ -113,7 +109,7 @@ static struct tree_process *
 find(struct tree *t, pid_t pid, const uint64_t *started)
 {
 	for (size_t s = (size_t)pid % SLOTS; t->slots[s] != 0;
-	    s = (s + 1) % SLOTS) {
+	     s = (s + 1) % SLOTS) {
 		struct tree_process *p = &t->known[t->slots[s] - 1];
 
 		if (p->pid == pid &&
@@ -145,25 +141,45 @@ tree_add(struct tree *t, const struct tree_process *p)
 	if (t->count == TREE_MAX)
 		return;
 	t->known[t->count] = *p;
+	t->known[t->count].inode = proc_inode(p->pid);
 	add_slot(t, t->count++);
+}
+
+struct tree_process *
+tree_lookup(struct tree *t, pid_t pid)
+{
+	return pid > 0 ? find(t, pid, NULL) : NULL;
 }
 
 struct tree_process *
 tree_parent(struct tree *t, const struct tree_process *p)
 {
-	return p->parent > 0 ? find(t, p->parent, NULL) : NULL;
-}
-
-struct tree_process *
-tree_session_leader(struct tree *t, const struct tree_process *p)
-{
-	return p->session > 0 ? find(t, p->session, NULL) : NULL;
+	return tree_lookup(t, p->parent);
 }
 
 bool
-tree_is_spared(const struct tree_process *p)
+tree_has_left(const struct tree_process *p)
 {
-	return p->notes.verdict >= TRIAGE_PRESUMED_DAEMON;
+	return p->membership >= MEMBERSHIP_LEFT;
+}
+
+bool
+tree_is_outside(struct tree *t, const struct tree_process *p)
+{
+	const struct tree_process *parent = tree_parent(t, p);
+
+	if (p->home == -1 || p->home == p->session)
+		return p->home == -1;
+	/* After a loss nothing is judged.  An orphan's parent has exited. */
+	if (!p->judged)
+		return parent == NULL || parent->outside;
+	return tree_has_left(p);
+}
+
+bool
+tree_is_unchanged(const struct tree_process *p)
+{
+	return p->inode != 0 && proc_inode(p->pid) == p->inode;
 }
 
 /*
@@ -254,12 +270,12 @@ consider(struct tree *t, pid_t pid, bool listed)
 static void
 add_children(struct tree *t, pid_t parent, pid_t thread)
 {
-	static char text[65536];	/* more than some stacks have */
+	static char text[65536]; /* more than some stacks have */
 	char *p = text, *end;
 	long pid;
 
 	if (proc_read(PROC_PATH("%d/task/%d/children", parent, thread), text,
-	    sizeof(text)) == -1) {
+		sizeof(text)) == -1) {
 		t->incomplete |= unclear(errno);
 		return;
 	}
@@ -348,7 +364,7 @@ tree_visible(void)
 	char text[32];
 
 	return proc_link("self", text, sizeof(text)) > 0 &&
-	    strtol(text, NULL, 10) == getpid();
+	       strtol(text, NULL, 10) == getpid();
 }
 
 bool
@@ -357,12 +373,14 @@ tree_identify(pid_t pid, struct tree_process *p)
 	struct tree_sight sight = { .state = TREE_UNSURE };
 
 	for (int i = 0; i < LOOKS && (sight.state == TREE_UNSURE ||
-	    sight.state == TREE_HIDDEN); i++)
+					 sight.state == TREE_HIDDEN);
+	     i++)
 		sight = look(pid);
-	*p = (struct tree_process){ .pid = pid, .started = sight.started,
-		.home = sight.session };
+	*p = (struct tree_process){
+		.pid = pid, .started = sight.started, .home = sight.session
+	};
 	update(p, &sight);
-	p->alone = false;	/* a root is not looked at again */
+	p->alone = false; /* a root is not looked at again */
 	return sight.state != TREE_UNSURE;
 }
 
@@ -371,6 +389,7 @@ tree_begin(struct tree *t, pid_t root)
 {
 	bool seen = tree_identify(root, &t->known[0]);
 
+	t->known[0].inode = proc_inode(root);
 	t->leader = root;
 	keep_first(t, 1);
 	return seen;
@@ -379,8 +398,8 @@ tree_begin(struct tree *t, pid_t root)
 static bool
 is(const struct tree_process *p, struct tree_sight sight)
 {
-	return sight.state == TREE_UNSURE || sight.blocked ||
-	    (sight.state != TREE_GONE && sight.started == p->started);
+	return sight.state == TREE_UNSURE ||
+	       (sight.state != TREE_GONE && sight.started == p->started);
 }
 
 static void
@@ -460,8 +479,8 @@ tree_walk(struct tree *t, tree_found *found, void *arg)
 }
 
 void
-tree_graft(struct tree *t, const struct tree_process *p, tree_found *found,
-    void *arg)
+tree_graft(
+    struct tree *t, const struct tree_process *p, tree_found *found, void *arg)
 {
 	size_t from = t->count;
 

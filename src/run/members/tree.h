@@ -16,7 +16,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "run/members/triage.h"
+#include "run/members/membership.h"
 
 /* More than this many at once are found by the next walk. */
 #define TREE_MAX 8192
@@ -25,17 +25,19 @@
 struct tree_process {
 	pid_t pid;
 	uint64_t started; /* clock ticks since boot; 0: /proc does not tell */
+	uint64_t inode;	  /* from proc_inode(), when it was added */
 	bool alone;	  /* when it was last seen it had one thread */
-	bool terminal;	  /* ... and a controlling terminal */
 	char role;	  /* for the tree's user; 0 at first */
 	pid_t parent, session;
-	/* For verdict.h.  A new child gets the first two from its parent. */
+	/* A new child gets the first two from its parent. */
 	pid_t home;	  /* in this session it is in the job; -1: in none */
-	bool outside;	  /* the job, as from verdict_is_outside() */
+	bool outside;	  /* the job, as from tree_is_outside() */
 	bool has_lock;	  /* it has asked for the lock, or has its descriptor */
 	bool signalled;	  /* it was told to stop */
-	bool judged;	  /* it has notes */
-	struct triage_process notes;
+	bool frozen;	  /* ... and must now be killed, whatever it has closed */
+	bool judged;	  /* the next two are set */
+	enum membership membership;
+	uint16_t traps;	  /* all so far, since a trap often removes itself */
 };
 
 struct tree {
@@ -61,10 +63,8 @@ struct tree_sight {
 	} state;
 	pid_t parent, session;
 	uint64_t started;
-	bool terminal;	     /* it has a controlling one */
 	bool dying;	     /* it is exiting, or has a fatal signal */
 	bool alone;	     /* it has one thread */
-	bool blocked;	     /* it is hidden because reading it hangs */
 };
 typedef struct tree_sight tree_look(pid_t pid);
 
@@ -100,10 +100,13 @@ void tree_graft(struct tree *t, const struct tree_process *p,
 
 /* As of the last walk: P's parent if that is in T, else NULL. */
 struct tree_process *tree_parent(struct tree *t, const struct tree_process *p);
-/* The same for the leader of P's session. */
-struct tree_process *tree_session_leader(struct tree *t,
-    const struct tree_process *p);
-bool tree_is_spared(const struct tree_process *p);
+/* The same for process PID. */
+struct tree_process *tree_lookup(struct tree *t, pid_t pid);
+bool tree_has_left(const struct tree_process *p);
+/* The value for P->outside, even if P was never judged.  Parents come first. */
+bool tree_is_outside(struct tree *t, const struct tree_process *p);
+/* True only if P's pid has not been reused.  Unlike a look, this never waits. */
+bool tree_is_unchanged(const struct tree_process *p);
 /* Forget the orphans that are outside the job, and their descendants. */
 void tree_forget_daemons(struct tree *t);
 

@@ -2,7 +2,7 @@
 /*
  * The front: the process that cron knows, or its child (run/stand_in.h).  Once
  * the lock is held it forks the keeper.  Then it forwards signals, prints what
- * the keeper says, and continues the keeper's plan if that dies or hangs.  It
+ * the keeper says, and kills the job if that dies or hangs.  It
  * touches no mount while the job runs (design.md: a hung keeper).
  *
  * For a script or a descriptor it does so in the background

@@ -50,6 +50,15 @@ void
 page_note_signal(struct page *page, int number)
 {
 	if (interrupt_is_stop_signal(number))
-		atomic_store(&page->signalled, deadline_now());
+		moment_store_now(&page->signalled);
 	page->received |= SIGNAL_BIT(number);
+}
+
+void
+page_note_delivery(struct page *page, int number)
+{
+	if (!interrupt_is_stop_signal(number))
+		return;
+	moment_store_now(&page->signalled);
+	atomic_store(&page->delivered, true);
 }

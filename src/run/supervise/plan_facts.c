@@ -27,6 +27,16 @@ plan_keeper_failed(const struct plan *p)
 	return p->cause == PLAN_KEEPER_DIED || p->cause == PLAN_KEEPER_STOPPED;
 }
 
+enum interrupt_action
+plan_end_action(const struct plan *p, struct interrupt_facts end)
+{
+	end.unwatched = !p->policy->foreground;
+	end.advisory = p->policy->advisory;
+	end.wait_all = p->policy->wait_all;
+	end.kill_all = p->policy->kill_all;
+	return interrupt_decide(&end);
+}
+
 static void
 judge_keeper_failure(const struct plan *p, struct plan_verdict *v)
 {
@@ -74,7 +84,7 @@ judge_run(const struct plan *p, struct plan_verdict *v)
 		v->run_status = STATUS_OK;
 	v->once = p->policy->once && v->run_status == STATUS_OK;
 	v->failed_early =
-	    p->detached && p->lock == PLAN_HELD && v->run_status > 0;
+	    p->returns_early && p->lock == PLAN_HELD && v->run_status > 0;
 }
 
 struct plan_verdict

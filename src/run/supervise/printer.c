@@ -15,6 +15,7 @@
 struct entry {
 	enum { OWN_MESSAGE, KEEPER_MESSAGE, CLOSE_STREAMS } kind;
 	const struct loop_job *job;
+	bool for_script; /* the front has no stderr of its own any more */
 	struct page_message message;
 };
 
@@ -38,12 +39,14 @@ static bool
 run_next(void)
 {
 	const struct entry *e = &queue.entries[queue.done++ % QUEUE_SIZE];
+	bool borrowed = e->for_script && descriptors_borrow_stderr(PROC_FD_PATH(
+					     e->job->script_stderr));
 
-	if (e->kind == CLOSE_STREAMS)
-		descriptors_null(3);
-	else
+	if (e->kind != CLOSE_STREAMS)
 		e->job->log(e->job->arg, (enum message_event)e->message.event,
 		    e->message.text);
+	if (e->kind == CLOSE_STREAMS || borrowed)
+		descriptors_null(3);
 	e->job->page->printed += e->kind == KEEPER_MESSAGE;
 	return --queue.pending > 0;
 }
@@ -99,6 +102,8 @@ printer_receive(struct loop *l)
 	    (n = task_receive(l->channel, &e.message, sizeof(e.message) - 1)) >
 	    (ssize_t)offsetof(struct page_message, text)) {
 		((char *)&e.message)[n] = '\0';
+		e.for_script = e.message.event == MESSAGE_KEPT &&
+			       l->job.script_stderr != -1 && !l->job.attended;
 		post(&e);
 	}
 }

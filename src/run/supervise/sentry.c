@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -13,6 +14,7 @@
 #include "base/time/backoff.h"
 #include "base/time/deadline.h"
 #include "run/members/interrupt.h"
+#include "run/members/moment.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/observer.h"
 
@@ -63,55 +65,75 @@ sentry_start_if_wanted(struct sentry *s)
 	atomic_store(&s->pid, pid);
 }
 
+/* A signal stays pending until it is recorded, so the keeper always sees it. */
+static void
+record(struct sentry *s, struct moment_cell *signalled, const sigset_t *stops)
+{
+	const struct timespec no_wait = { 0, 0 };
+	sigset_t pending;
+
+	sigpending(&pending);
+	sigandset(&pending, &pending, stops);
+	if (sigisemptyset(&pending))
+		return;
+	moment_store_now(signalled);
+	for (int number = 1; number <= SIGTERM; number++)
+		if (sigismember(&pending, number) == 1)
+			s->received |= SIGNAL_BIT(number);
+	while (sigtimedwait(&pending, NULL, &no_wait) > 0)
+		;
+}
+
 /* timeout(1) signals its child first, then the group, and reaps after that. */
 static void
-await_reaping(const struct observer *script)
+await_reaping(pid_t script)
 {
-	struct pollfd end = { script->pidfd, POLLIN, 0 };
 	struct backoff backoff = backoff_start(POLL_FIRST, POLL_LIMIT);
 
-	while (poll(&end, 1, -1) == -1 && errno == EINTR)
-		;
-	while (kill(script->process.pid, 0) == 0)
+	while (kill(script, 0) == 0)
 		poll(NULL, 0, (int)(backoff_next(&backoff) / DEADLINE_MS));
 }
 
-/*
- * The signals stay pending, where the keeper sees them even if the sentry has
- * not been scheduled since.  It ends with the script, so that later signals do
- * not count.
- */
+/* It ends with the script, so that later signals do not count. */
 static _Noreturn void
-watch_script(struct sentry *s, const struct observer *script)
+watch_script(struct sentry *s, const struct observer *script,
+    struct moment_cell *signalled)
 {
+	struct pollfd fds[2] = { { script->pidfd, POLLIN, 0 } };
 	sigset_t set;
 
 	sigfillset(&set);
 	sigprocmask(SIG_BLOCK, &set, NULL);
 	title_set_sentry();
 	descriptors_close_own(script->pidfd);
-	await_reaping(script);
-	sigpending(&set);
+	sigemptyset(&set);
 	for (int number = 1; number <= SIGTERM; number++)
-		if (sigismember(&set, number) == 1)
-			s->received |= SIGNAL_BIT(number);
+		if (interrupt_is_stop_signal(number))
+			sigaddset(&set, number);
+	for (int fd = signalfd(-1, &set, SFD_CLOEXEC); fds[0].revents == 0;) {
+		deadline_poll(fds, 1, fd, DEADLINE_NEVER);
+		record(s, signalled, &set);
+	}
+	await_reaping(script->process.pid);
+	record(s, signalled, &set);
 	atomic_store(&s->complete, true);
 	_exit(0);
 }
 
 void
-sentry_start_for_script(struct sentry *s, const struct tree_process *script)
+sentry_start_for_script(struct sentry *s, const struct tree_process *script,
+    struct moment_cell *signalled)
 {
 	struct observer o;
 	pid_t pid = -1;
 
 	observer_begin(&o, script, -1);
 	/* The caller's setsid(2) follows (design.md: keeper session). */
-	if (o.pidfd != -1 && !observer_pidfd_has_status(&o) &&
-	    getsid(script->pid) == getsid(0) && !kernel_is_gvisor())
+	if (o.pidfd != -1 && getsid(script->pid) == getsid(0) &&
+	    !kernel_is_gvisor())
 		pid = fork();
 	if (pid == 0)
-		watch_script(s, &o);
+		watch_script(s, &o, signalled);
 	descriptors_close(&o.pidfd);
 	if (pid == -1)
 		return;
@@ -122,7 +144,7 @@ sentry_start_for_script(struct sentry *s, const struct tree_process *script)
 }
 
 uint64_t
-sentry_script_signals(const struct sentry *s)
+sentry_pending(const struct sentry *s)
 {
 	pid_t pid = atomic_load(&s->pid);
 	uint64_t signals;
@@ -133,9 +155,7 @@ sentry_script_signals(const struct sentry *s)
 	if (pid == -1 || kill(pid, 0) == -1)
 		signals = SIGNAL_BIT(SIGKILL);
 	/* This comes last, because the sentry may have exited just now. */
-	if (atomic_load(&s->complete))
-		signals = atomic_load(&s->received);
-	return signals & (INTERRUPT_SIGNALS | SIGNAL_BIT(SIGKILL));
+	return atomic_load(&s->complete) ? 0 : signals;
 }
 
 void

@@ -9,9 +9,8 @@
  * sentry_start_if_wanted(), sentry_reaped() for each child that it reaps, and
  * sentry_stop() at its end.
  *
- * A script's sentry helps where the script's exit status may stay unknown.  The
- * front calls sentry_start_for_script() before it leaves the script's session,
- * and the keeper sentry_script_signals() when the script has ended.
+ * Only its sentry shows that a script has got a signal.  The front calls
+ * sentry_start_for_script() before it leaves the script's session.
  */
 #ifndef SENTRY_H
 #define SENTRY_H
@@ -22,6 +21,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+struct moment_cell;
 struct tree_process;
 
 /* In shared memory; all zeros at first. */
@@ -36,11 +36,11 @@ struct sentry {
 
 /* If this fails, there is no sentry, and every signal is forwarded. */
 void sentry_start_if_wanted(struct sentry *s);
-/* The stop signals must be blocked.  From Linux 6.15 on, none is started. */
-void sentry_start_for_script(
-    struct sentry *s, const struct tree_process *script);
-/* The SIGNAL_BITs, KILL too, that its group has got; 0 without a sentry. */
-uint64_t sentry_script_signals(const struct sentry *s);
+/* The stop signals must be blocked.  SIGNALLED gets the time of each. */
+void sentry_start_for_script(struct sentry *s,
+    const struct tree_process *script, struct moment_cell *signalled);
+/* The SIGNAL_BITs that may not be in "received" yet; KILL if it was killed. */
+uint64_t sentry_pending(const struct sentry *s);
 void sentry_reaped(struct sentry *s, pid_t child);
 void sentry_stop(struct sentry *s);
 

@@ -15,11 +15,11 @@
 
 /* Carry out those PLAN_SAY_* of EVENT that name processes. */
 void survivors_say(struct loop *l, const struct plan_event *event);
-/* Name the work that keeps the lock after the main process has ended. */
-void survivors_say_waiting(struct loop *l);
+/* Name the holders that outlive a main process, which may be INTERRUPTED. */
+void survivors_say_holders(struct loop *l, bool interrupted);
 /*
- * Log the processes that are new in the workload's record, and those that are
- * only presumed to be daemons.  At the job's end, warn of stopped clients.
+ * Log the processes that are new in the workload's record.  At the job's end,
+ * warn of stopped clients.
  */
 void survivors_say_stopped(struct loop *l);
 /* Have the renewal store which of them keep the lock, and a failed run. */

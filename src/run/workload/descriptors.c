@@ -39,6 +39,17 @@ descriptors_null(int count)
 		close(fd);
 }
 
+bool
+descriptors_borrow_stderr(const char *path)
+{
+	int fd =
+	    open(path, O_WRONLY | O_APPEND | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+	bool borrowed = fd != -1 && dup2(fd, STDERR_FILENO) != -1;
+
+	descriptors_close(&fd);
+	return borrowed;
+}
+
 /* Returns whether FD was open. */
 static bool
 close_if_inherited(int fd)
@@ -74,6 +85,7 @@ descriptors_close_inherited(void)
 void
 descriptors_close_own(int except)
 {
+	proc_close();
 	for (int fd = 3, unused = 0; unused < GAP; fd++)
 		unused = fd == except || close(fd) == 0 ? 0 : unused + 1;
 }

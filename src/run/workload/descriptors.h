@@ -6,12 +6,15 @@
 #ifndef DESCRIPTORS_H
 #define DESCRIPTORS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* Close *FD unless it is -1, and set it to -1. */
 void descriptors_close(int *fd);
 /* Put the first COUNT on /dev/null; close them if that cannot be opened. */
 void descriptors_null(int count);
+/* Make PATH our standard error, which never blocks.  Returns whether it is. */
+bool descriptors_borrow_stderr(const char *path);
 /* Close all of them above 2. */
 void descriptors_close_inherited(void);
 /* After that: close our own too, all but EXCEPT. */

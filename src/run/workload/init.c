@@ -2,7 +2,6 @@
 #include "run/workload/init.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
@@ -11,7 +10,6 @@
 #include "base/os/proc.h"
 #include "base/os/signal_names.h"
 #include "run/members/traits.h"
-#include "run/workload/descriptors.h"
 
 /* These do not end a process. */
 #define HARMLESS                                                           \
@@ -81,15 +79,4 @@ init_suspend(int signal)
 		while (suspend_threads())
 			suspended = true;
 	return suspended;
-}
-
-bool
-init_borrow_stderr(void)
-{
-	int fd = open("/proc/1/fd/2",
-	    O_WRONLY | O_APPEND | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
-	bool borrowed = fd != -1 && dup2(fd, STDERR_FILENO) != -1;
-
-	descriptors_close(&fd);
-	return borrowed;
 }

@@ -20,7 +20,5 @@ bool init_is_stoppable(void);
  * it, and the container with it.  Returns whether that was done.
  */
 bool init_suspend(int signal);
-/* Make the container's log our standard error.  Returns whether it now is. */
-bool init_borrow_stderr(void);
 
 #endif

@@ -2,6 +2,7 @@
 #include "run/workload/observer.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/utsname.h>
@@ -51,8 +52,8 @@ read_info(int pidfd, struct process_info *info)
 }
 
 /* Linux 6.13 and 6.14 answer the request too, but never with a status. */
-bool
-observer_pidfd_has_status(const struct observer *o)
+static bool
+pidfd_has_status(const struct observer *o)
 {
 	struct process_info info;
 	struct utsname system;
@@ -67,7 +68,7 @@ observer_subscribe(struct observer *o)
 	if (o->process.pid == 0 || o->source != OBSERVER_UNDECIDED)
 		return;
 	o->source = OBSERVER_BY_PIDFD;
-	if (observer_pidfd_has_status(o))
+	if (pidfd_has_status(o))
 		return;
 	o->socket = exits_subscribe(o->process.pid);
 	o->source =
@@ -77,9 +78,15 @@ observer_subscribe(struct observer *o)
 }
 
 bool
-observer_may_miss_status(const struct observer *o)
+observer_has_exited(const struct observer *o)
 {
-	return o->process.pid != 0 && o->source != OBSERVER_BY_PIDFD;
+	struct pollfd end = { o->pidfd, POLLIN, 0 };
+
+	if (o->process.pid == 0)
+		return false;
+	if (o->pidfd != -1)
+		return poll(&end, 1, 0) == 1;
+	return getsid(o->process.pid) == -1 && errno == ESRCH;
 }
 
 void

@@ -6,7 +6,7 @@
  * /proc has its wait status until its parent reaps it, which is usually sooner
  * than the keeper looks.  From Linux 6.15 on, its pidfd has it afterwards.
  * Older kernels send it to a subscriber (exits.h).  If that is refused too, the
- * status stays unknown, and the keeper turns to inference.h.
+ * status stays unknown (design.md: a script's status).
  *
  * Steps of use: observer_begin(); in the keeper, observer_subscribe(), then
  * observer_status(), and observer_unsubscribe() before it exits.
@@ -38,12 +38,10 @@ void observer_begin(
     struct observer *o, const struct tree_process *p, int pidfd);
 /* False before Linux 5.3, in gVisor, and under some seccomp filters. */
 bool observer_has_pidfds(void);
-/* Whether its pidfd will have the status once the process is reaped. */
-bool observer_pidfd_has_status(const struct observer *o);
 /* Subscribe, once, if there is a process whose pidfd will have no status. */
 void observer_subscribe(struct observer *o);
-/* After that: whether the status can stay unknown. */
-bool observer_may_miss_status(const struct observer *o);
+/* Whether it has exited.  This reads nothing of the process's own. */
+bool observer_has_exited(const struct observer *o);
 /* Its wait status, -1 if that is unknown, or OBSERVER_RUNNING. */
 int observer_status(struct observer *o);
 void observer_unsubscribe(struct observer *o);

@@ -93,29 +93,6 @@ lacks_pidfd(int fd)
 }
 
 static bool
-hides_waiting(int fd)
-{
-	(void)fd;
-	return !proc_exists("self/wchan") || !proc_lists_children();
-}
-
-/* Root outside a container gets the status from process events. */
-static bool
-hides_interruption(int fd)
-{
-	struct observer self;
-	bool hidden;
-
-	if (!hides_waiting(fd))
-		return false;
-	observer_begin(&self, &(struct tree_process){ .pid = getpid() }, -1);
-	hidden = self.pidfd != -1 && !observer_pidfd_has_status(&self) &&
-		 (geteuid() != 0 || proc_in_container());
-	descriptors_close(&self.pidfd);
-	return hidden;
-}
-
-static bool
 hides_signals(int fd)
 {
 	struct traits t;
@@ -172,11 +149,6 @@ static const struct platform_gap gaps[] = {
 	    .warns = PLATFORM_LINK,
 	    .text = "/proc does not show who has a locked descriptor: if the "
 		    "lock is lost, the command's orphans may survive" },
-	{ .is_present = hides_interruption,
-	    .warns = PLATFORM_SCRIPT,
-	    .text = "the kernel does not show how a script ends: if it is "
-		    "killed, its current step may outlive the lock",
-	    .advice = PLATFORM_USE_COMMAND },
 	{ .is_present = lacks_tags,
 	    .warns = PLATFORM_SCRIPT | PLATFORM_DESCRIPTOR,
 	    .text =
@@ -190,10 +162,6 @@ static const struct platform_gap gaps[] = {
 	{ .is_present = lacks_pidfd,
 	    .text = PLATFORM_NO_PIDFD,
 	    .advice = PLATFORM_USE_COMMAND },
-	{ .is_present = hides_waiting,
-	    .text = "/proc does not show what a process waits for: after an "
-		    "interruption, a child that has detached can keep the lock",
-	    .advice = "use --kill-all if the job starts no service" },
 	{ .is_present = hides_signals,
 	    .text = "/proc does not show ignored signals: an interruption can "
 		    "stop a service that was started with nohup",

@@ -45,15 +45,14 @@ struct timed_judge {
 };
 
 /* A workload_judge. */
-static size_t
+static void
 judge_and_time(void *arg, struct tree *t, size_t first)
 {
 	struct timed_judge *timed = arg;
 	struct deadline_cost began = time_now();
-	size_t next = timed->judge(timed->arg, t, first);
 
+	timed->judge(timed->arg, t, first);
 	add_time_since(&timed->time, began);
-	return next;
 }
 
 /* Note what can no longer be learned once the main process has died. */

@@ -326,7 +326,7 @@ TEST(work_that_could_be_lost_from_sight_is_tagged)
 		bool has_workers, incomplete, step, parent;
 	} rows[] = {
 		{ .name = "a plain step" },
-		{ .name = "a detached worker",
+		{ .name = "a returns_early worker",
 		    .notes = { .worker = true, .left_session = true },
 		    .parent = true },
 		{ .name = "a job with workers",

@@ -10,7 +10,7 @@
 #include "run/supervise/plan.h"
 
 #define EXITED(status) ((status) << 8)
-#define RETURNED .ran = true, .detached = true
+#define RETURNED .ran = true, .returns_early = true
 
 TEST(a_keeper_reports_only_a_settled_failure)
 {

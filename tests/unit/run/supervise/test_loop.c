@@ -328,7 +328,7 @@ TEST(the_workload_follows_the_stage_of_the_plan)
 		    .stopping = true,
 		    .lingering = true },
 		{ .name = "a reset in doubt",
-		    .plan = { .stage = PLAN_STOPPING, .stops_doubtful = true },
+		    .plan = { .stage = PLAN_STOPPING, .stops_detached = true },
 		    .stopping = true,
 		    .lingering = true },
 		{ .name = "outlasting",
@@ -347,7 +347,7 @@ TEST(the_workload_follows_the_stage_of_the_plan)
 		CHECK(row, t.work.stopping, rows[i].stopping);
 		CHECK(row, t.work.lingering, rows[i].lingering);
 		CHECK(row, t.work.sparing, p->sparing);
-		CHECK(row, t.work.stops_doubtful, p->stops_doubtful);
+		CHECK(row, t.work.stops_detached, p->stops_detached);
 		CHECK(row, t.work.record != NULL, p->cause != PLAN_NO_CAUSE);
 	}
 }
@@ -425,7 +425,7 @@ TEST(the_loop_waits_for_the_earliest_deadline)
 		    t.fds[LOOP_WATCHDOG].fd == -1);
 	reset();
 	t.role_at = NOW + MS(20);
-	t.signalled = t.loop.plan.doubtful = t.policy.warn_only = true;
+	t.signalled = t.loop.plan.detached = t.policy.warn_only = true;
 	run(PLAN_RENEW_DEPUTY, 3);
 	check_text("the role", t.calls,
 	    "new, publish, tend, poll 20, receive after step 2");
@@ -434,7 +434,7 @@ TEST(the_loop_waits_for_the_earliest_deadline)
 	t.tend_at = NOW + MS(10);
 	t.loop.timer = -1;
 	t.loop.renewal = (struct renewal *)&t;
-	t.loop.plan.doubtful = true;
+	t.loop.plan.detached = true;
 	run(PLAN_RENEW_HOLD, 3);
 	check_text("the renewal", t.calls,
 	    "publish, confirm, tend, poll 10, receive after step 2");

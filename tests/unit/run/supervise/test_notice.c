@@ -493,13 +493,13 @@ static const struct row causes[] = {
 	    .policy = { COMMAND },
 	    .plan = { .cause = PLAN_LOCK_LOSS,
 		.lock = PLAN_RESET_PENDING,
-		.stops_doubtful = true },
+		.stops_detached = true },
 	    .failure = "reset",
 	    .expected = "warning: reset" STOPPED },
 	{ .name = "the same after a success",
 	    .policy = { COMMAND },
 	    .plan = { INTERRUPTED, .ended_normally = true,
-		.lock = PLAN_RESET_PENDING, .doubtful = true },
+		.lock = PLAN_RESET_PENDING, .detached = true },
 	    .failure = "reset",
 	    .expected = "warning: reset" STOPPED },
 	{ .name = "a command's timeout has its own message",
@@ -716,7 +716,7 @@ TEST(each_stopped_client_is_named_with_its_place)
 static void
 say_two(struct loop *l)
 {
-	t.work.doubtful = (struct workload_group)TWO;
+	t.work.detached = (struct workload_group)TWO;
 	survivors_say(l, &(struct plan_event){ .number = 2 });
 }
 
@@ -735,22 +735,22 @@ TEST(processes_that_keep_the_lock_are_named_with_the_remedy)
 		{ .name = "in doubt",
 		    .policy = { COMMAND },
 		    .plan = { INTERRUPTED },
-		    .todo = PLAN_SAY_DOUBTFUL,
+		    .todo = PLAN_SAY_DETACHED,
 		    .expected = "left over: the command" KEEPING
 				"'RESET' stops them, and with --now frees it "
 				"at once" },
 		{ .name = "a file lock",
 		    .plan = { INTERRUPTED },
-		    .todo = PLAN_SAY_DOUBTFUL,
+		    .todo = PLAN_SAY_DETACHED,
 		    .expected =
 			"left over: the script" KEEPING "'RESET' stops them" },
 		{ .name = "--on-lost warn",
 		    .policy = { SCRIPT, .warn_only = true },
 		    .plan = { INTERRUPTED },
-		    .todo = PLAN_SAY_DOUBTFUL,
+		    .todo = PLAN_SAY_DETACHED,
 		    .expected = "left over: the script" KEEPING END_THEM },
 		{ .name = "abandoned",
-		    .plan = { .lock = PLAN_LOST, .doubtful = true },
+		    .plan = { .lock = PLAN_LOST, .detached = true },
 		    .failure = "gone",
 		    .todo = PLAN_SAY_ABANDONED,
 		    .expected = "left over: gone; left running without the "
@@ -776,7 +776,7 @@ TEST(processes_that_keep_the_lock_are_named_with_the_remedy)
 	check_rows(rows, COUNT(rows), say_two);
 	prepare(&rows[0]);
 	t.backend.can = LOCK_HAS_SURVIVORS;
-	t.loop.plan.doubtful = t.front_gone = true;
+	t.loop.plan.detached = t.front_gone = true;
 	say_two(&t.loop);
 	check_transcript("a key", "syslog: the command" KEEPING END_THEM);
 	assert_string_equal(t.named, TWO_TEXT);
@@ -846,28 +846,28 @@ TEST(the_server_learns_which_processes_keep_the_lock)
 		      .expected = ONE_TEXT },
 		    .prompt = true },
 		{ .row = { .name = "in doubt",
-		      .plan = { .stage = PLAN_STOPPING, .doubtful = true },
+		      .plan = { .stage = PLAN_STOPPING, .detached = true },
 		      .expected = TWO_TEXT },
 		    .prompt = true },
 		{ .row = { .name = "reset",
 		      .plan = { .stage = PLAN_STOPPING,
-			  .doubtful = true,
+			  .detached = true,
 			  .lock = PLAN_RESET_PENDING },
 		      .expected = TWO_TEXT } },
 		{ .row = { .name = "killing",
-		      .plan = { .stage = PLAN_KILLING, .doubtful = true },
+		      .plan = { .stage = PLAN_KILLING, .detached = true },
 		      .expected = TWO_TEXT } },
 		{ .row = { .name = "unkillable",
 		      .plan.stage = PLAN_OUTLASTING,
 		      .expected = ONE_TEXT } },
 		{ .row = { .name = "releasing",
-		      .plan = { .stage = PLAN_RELEASING, .doubtful = true } } },
+		      .plan = { .stage = PLAN_RELEASING, .detached = true } } },
 	};
 
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		prepare(&rows[i].row)->outlived = rows[i].outlived;
 		t.work.counted = (struct workload_group)ONE;
-		t.work.doubtful = (struct workload_group)TWO;
+		t.work.detached = (struct workload_group)TWO;
 		survivors_publish(&t.loop);
 		check_text(rows[i].row.name, t.named, rows[i].row.expected);
 		CHECK(rows[i].row.name, t.prompt, rows[i].prompt);
@@ -879,7 +879,7 @@ TEST(the_server_learns_of_a_failure_before_the_release)
 {
 	static const struct row failed = { .plan = { .stage = PLAN_LINGERING,
 					       .ran = true,
-					       .detached = true,
+					       .returns_early = true,
 					       .wstatus = EXITED(3),
 					       .started = MS(100),
 					       .ended = MS(350) } };

@@ -243,7 +243,7 @@ static const struct ending endings[] = {
 	    .why = "why",
 	    .said = UNRELEASED "12s" },
 	{ .name = "the call has returned",
-	    .plan = { RAN, .detached = true },
+	    .plan = { RAN, .returns_early = true },
 	    .may_move = true,
 	    .front_gone = true,
 	    .answers = { DOWN },
@@ -433,7 +433,7 @@ TEST(the_output_is_collected_once_and_only_after_a_run)
 	l.job.relay++;
 	assert_false(release_collect(&l));
 	l.job.relay = FULL_DISK;
-	l.plan.detached = true;
+	l.plan.returns_early = true;
 	assert_false(release_collect(&l));
 	assert_true(l.output_len == 1 && l.output[0] == 'x');
 }

@@ -200,9 +200,9 @@ say(enum message_event event)
 TEST(a_message_goes_to_the_front_or_to_the_log_of_a_container)
 {
 	message_divert(transcript_take, NULL);
-	keeper_in(PLAN_LINGERING, command)->detached = true;
+	keeper_in(PLAN_LINGERING, command)->returns_early = true;
 	assert_false(say(MESSAGE_LOST));
-	keeper_in(PLAN_LINGERING, script)->detached = true;
+	keeper_in(PLAN_LINGERING, script)->returns_early = true;
 	t.work.observer.process.pid = 1;
 	assert_true(say(MESSAGE_OUTAGE));
 	t.loop->plan.lock = PLAN_LOST;
@@ -264,7 +264,7 @@ TEST(the_end_of_the_main_process_comes_with_all_its_facts)
 
 	keeper_in(PLAN_RUNNING, script);
 	t.ends = t.work.empty = t.work.abandoned = true;
-	t.work.doubtful.count = 1;
+	t.work.detached.count = 1;
 	t.page.forwarded = SIGNAL_BIT(SIGHUP);
 	t.page.sync = PAGE_SYNC_REQUESTED;
 	given = (struct given){ .main_status = -1,
@@ -272,7 +272,7 @@ TEST(the_end_of_the_main_process_comes_with_all_its_facts)
 		.report = WORKLOAD_REPORT_LOST };
 	e = act(0, PLAN_REAP);
 	check_calls("a script", "sample");
-	assert_true(e.ended && e.empty && e.doubtful && !e.synced);
+	assert_true(e.ended && e.empty && e.detached && !e.synced);
 	assert_true(e.end.abandoned && e.end.inferred && e.end.waiter_died &&
 		    !e.end.running && !e.end.timed);
 	assert_true(e.end.received == SIGNAL_BIT(SIGINT) &&
@@ -289,7 +289,7 @@ TEST(the_end_of_the_main_process_comes_with_all_its_facts)
 	given.main_status = EXITED(124);
 	e = act(0, PLAN_REAP);
 	check_calls("a command", "sample");
-	assert_true(e.synced && e.end.timed && !e.doubtful && !e.empty);
+	assert_true(e.synced && e.end.timed && !e.detached && !e.empty);
 	assert_int_equal(t.loop->role->prepare(t.loop), WARM);
 	t.page.has_workers = true;
 	for (int status = 0; status < 2; status++) {
@@ -377,11 +377,11 @@ TEST(a_script_gets_the_offer_once_and_settles_it)
 		check_calls("the answer", events[told + 1]);
 	}
 	t.loop->plan.stage = PLAN_RUNNING;
-	act(PLAN_DETACH, PLAN_NO_REQUEST);
+	act(PLAN_RETURN_EARLY, PLAN_NO_REQUEST);
 	receive(LOOP_LINK, POLLIN);
 	check_calls("after the offer", NULL);
 	keeper_in(PLAN_LINGERING, command);
-	act(PLAN_DETACH, PLAN_NO_REQUEST);
+	act(PLAN_RETURN_EARLY, PLAN_NO_REQUEST);
 	check_calls("a command's keeper detaches", "close, tell CHLD");
 }
 
@@ -405,12 +405,12 @@ static const struct {
 	    .pinged = true,
 	    .until = WARM },
 	{ .name = "in doubt",
-	    .plan = { .stage = PLAN_LINGERING, .doubtful = true },
+	    .plan = { .stage = PLAN_LINGERING, .detached = true },
 	    .until = WARM },
-	{ .name = "detached",
+	{ .name = "returns_early",
 	    .plan = { .stage = PLAN_LINGERING,
-		.doubtful = true,
 		.detached = true,
+		.returns_early = true,
 		.cause = PLAN_INTERRUPTED },
 	    .ended = true,
 	    .pinged = true,

@@ -182,14 +182,14 @@ TEST(a_command_is_followed_through_its_stops_to_its_end)
 	assert_true(t.record.count == 1 && t.record.all[0].pid == w->pid);
 	/* Its pid now belongs to another process. */
 	w->pid = other;
-	w->doubtful.count = w->presumed.count = 1;
+	w->detached.count = w->presumed.count = 1;
 	assert_int_equal(workload_signal(w, SIGKILL), 0);
 	kill(other, SIGUSR1);
 	assert_int_equal(waitpid(other, &wstatus, 0), other);
 	assert_int_equal(wstatus, SIGUSR1);
 	command_kind.reap(w);
 	assert_true(
-	    w->empty && w->doubtful.count == 0 && w->presumed.count == 0);
+	    w->empty && w->detached.count == 0 && w->presumed.count == 0);
 }
 
 /* A workload_judge. */
@@ -208,7 +208,7 @@ TEST(a_stop_spares_what_the_judge_says)
 	static const struct {
 		const char *name;
 		enum triage_verdict verdict;
-		bool all, stops_doubtful, stopped;
+		bool all, stops_detached, stopped;
 	} rows[] = {
 		{ .name = "work", .verdict = TRIAGE_WORK, .stopped = true },
 		{ .name = "a daemon", .verdict = TRIAGE_DAEMON },
@@ -217,7 +217,7 @@ TEST(a_stop_spares_what_the_judge_says)
 		{ .name = "in doubt", .verdict = TRIAGE_DOUBTFUL },
 		{ .name = "in doubt after a reset",
 		    .verdict = TRIAGE_DOUBTFUL,
-		    .stops_doubtful = true,
+		    .stops_detached = true,
 		    .stopped = true },
 		{ .name = "a daemon after a loss",
 		    .verdict = TRIAGE_DAEMON,
@@ -236,7 +236,7 @@ TEST(a_stop_spares_what_the_judge_says)
 		t.verdict = rows[i].verdict;
 		w->judge = judge;
 		w->record = &t.record;
-		w->stops_doubtful = rows[i].stops_doubtful;
+		w->stops_detached = rows[i].stops_detached;
 		workload_begin_stop(w, !rows[i].all);
 		CHECK(
 		    row, workload_signal_all(w, SIGUSR1), 1 + rows[i].stopped);
@@ -244,7 +244,7 @@ TEST(a_stop_spares_what_the_judge_says)
 		CHECK(row, t.record.count, 1 + rows[i].stopped);
 		CHECK(row, w->presumed.count,
 		    t.verdict == TRIAGE_PRESUMED_DAEMON);
-		CHECK(row, w->doubtful.count,
+		CHECK(row, w->detached.count,
 		    t.verdict == TRIAGE_DOUBTFUL && !rows[i].stopped);
 		kill(t.spared, SIGUSR2);
 		waitpid(t.spared, &wstatus, 0);
@@ -1033,7 +1033,7 @@ TEST(orphans_are_sought_in_a_stop_and_without_a_limit_for_kill)
 	static const struct {
 		const char *name;
 		int signal;
-		bool running, lingering, doubtful, late, found;
+		bool running, lingering, detached, late, found;
 	} rows[] = {
 		{ .name = "before the stop", .running = true },
 		{ .name = "TERM", .signal = SIGTERM, .found = true },
@@ -1044,14 +1044,14 @@ TEST(orphans_are_sought_in_a_stop_and_without_a_limit_for_kill)
 		    .found = true },
 		{ .name = "a count",
 		    .late = true,
-		    .doubtful = true,
+		    .detached = true,
 		    .found = true },
-		{ .name = "in doubt", .lingering = true, .doubtful = true },
+		{ .name = "in doubt", .lingering = true, .detached = true },
 		{ .name = "after the doubt", .lingering = true, .found = true },
 		{ .name = "a reset in doubt",
 		    .signal = SIGTERM,
 		    .lingering = true,
-		    .doubtful = true,
+		    .detached = true,
 		    .found = true },
 	};
 	static struct tree known;
@@ -1072,7 +1072,7 @@ TEST(orphans_are_sought_in_a_stop_and_without_a_limit_for_kill)
 		tree_begin(&known, root);
 		w->stopping = !rows[i].running;
 		w->lingering = rows[i].lingering;
-		w->doubtful.count = rows[i].doubtful;
+		w->detached.count = rows[i].detached;
 		w->search_until = NOW + !rows[i].late;
 		workload_find_orphans(
 		    w, &known, rows[i].signal, count_found, &found);

@@ -33,7 +33,7 @@ move_name(enum move move)
 		[MOVE_FILE_RESET] = "file reset",
 		[MOVE_SCRIPT_RELEASES] = "script releases",
 		[MOVE_MAIN_FAILS] = "main fails",
-		[MOVE_DOUBTFUL_EXITS] = "doubtful exits",
+		[MOVE_DOUBTFUL_EXITS] = "detached exits",
 		[MOVE_ALL_EXIT] = "all exit",
 		[MOVE_SIGNAL] = "signal",
 		[MOVE_SHUTDOWN] = "shutdown",
@@ -55,7 +55,7 @@ can_fail(const struct simulation *s, enum move move)
 	const struct world *w = &s->world;
 	bool command = w->policy->foreground;
 	bool may_hang =
-	    w->front_alive && !w->detached && w->keeper == WORLD_KEEPER_RUNS;
+	    w->front_alive && !w->returns_early && w->keeper == WORLD_KEEPER_RUNS;
 	bool both_run = may_hang && s->actions_left == 0;
 
 	switch (move) {
@@ -104,7 +104,7 @@ move_is_possible(const struct simulation *s, enum move move)
 		return w->policy->losable && server_excludes(&w->server);
 	case MOVE_FILE_RESET:
 		return w->policy->locked && !w->policy->losable &&
-		       (w->front_alive || w->detached);
+		       (w->front_alive || w->returns_early);
 	case MOVE_SCRIPT_RELEASES:
 		return !command && runs && w->relies &&
 		       server_inspect(&w->server) == SERVER_HELD;

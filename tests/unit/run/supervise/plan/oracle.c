@@ -15,7 +15,7 @@
  */
 #define HANG_DELAY_AT_END (1200 * DEADLINE_MS)
 #define LOSS_MESSAGES (PLAN_SAY_LOST | PLAN_SAY_LOST_AT_END)
-#define DOUBT_MESSAGES (PLAN_SAY_DOUBTFUL | PLAN_SAY_ABANDONED)
+#define DOUBT_MESSAGES (PLAN_SAY_DETACHED | PLAN_SAY_ABANDONED)
 /* These reasons do not concern a daemon. */
 #define SPARING_REASONS \
 	((unsigned)(ORACLE_INTERRUPT | ORACLE_FRONT | ORACLE_SHUTDOWN))
@@ -159,7 +159,7 @@ oracle_note_time(struct oracle *o, const struct world *w)
 	    (o->interrupted_at >= w->now || o->delayed))
 		expect_stop(o, ORACLE_TIMEOUT, w->now,
 		    w->now + w->policy->stop_timeout);
-	if (w->now >= o->shutdown_at && !w->detached)
+	if (w->now >= o->shutdown_at && !w->returns_early)
 		expect_shutdown(o, w);
 }
 
@@ -210,7 +210,7 @@ oracle_note_news(struct oracle *o, const struct world *w,
 void
 oracle_note_front_death(struct oracle *o, const struct world *w)
 {
-	if (w->policy->foreground && !w->detached)
+	if (w->policy->foreground && !w->returns_early)
 		expect_stop(o, ORACLE_FRONT, DEADLINE_NEVER, w->now);
 }
 
@@ -347,7 +347,7 @@ own_status(const struct oracle *o, const struct world *w)
 {
 	int wstatus = w->job.wstatus;
 
-	if (wstatus == 0 && w->output_lost && (o->release_sent || w->detached))
+	if (wstatus == 0 && w->output_lost && (o->release_sent || w->returns_early))
 		return STATUS_OS;
 	if (wstatus == -1)
 		return -1;
@@ -406,9 +406,9 @@ oracle_check_exit(
 
 	if (w->keeper == WORLD_KEEPER_RUNS)
 		oracle_require(o,
-		    w->detached && !w->policy->init && guarded(o, w) == 0,
+		    w->returns_early && !w->policy->init && guarded(o, w) == 0,
 		    "a call leaves its keeper only a process in doubt");
-	if (status == STATUS_OK && !w->returned && !w->detached)
+	if (status == STATUS_OK && !w->returned && !w->returns_early)
 		oracle_require(o, o->release_sent || o->hung,
 		    "a success releases the lock");
 	if (!w->policy->foreground && (!w->relies || w->returned))
@@ -471,7 +471,7 @@ check_stopping(struct oracle *o, const struct world *w, int64_t until)
 	    o->doubt != ORACLE_STOPPED)
 		oracle_require(o, until <= w->began + w->policy->max_runtime,
 		    "the keeper wakes up for --max-runtime");
-	if (w->now < o->shutdown_at && !w->detached)
+	if (w->now < o->shutdown_at && !w->returns_early)
 		oracle_require(o, until <= o->shutdown_at,
 		    "the keeper wakes up for a shutdown");
 }
@@ -575,7 +575,7 @@ check_lingering(struct oracle *o, const struct world *w, int64_t until)
 	    "a process in doubt is stopped when that is due");
 	oracle_require(o, !w->policy->foreground || !w->front_alive,
 	    "the call does not wait for a process in doubt");
-	oracle_require(o, (o->reports & PLAN_SAY_DOUBTFUL) != 0,
+	oracle_require(o, (o->reports & PLAN_SAY_DETACHED) != 0,
 	    "a process that keeps the lock is named");
 	oracle_require(o, until <= w->lease.term_at,
 	    "the keeper wakes up before the lease ends");
@@ -629,7 +629,7 @@ oracle_check_end(struct oracle *o, const struct world *w)
 	bool expires = o->doubt == ORACLE_SPARED && w->fork_failed && o->gone;
 
 	/* Nobody watches a keeper whose call has returned. */
-	if (w->detached && o->takeover_status != 0 && guarded(o, w) == 0)
+	if (w->returns_early && o->takeover_status != 0 && guarded(o, w) == 0)
 		return;
 	if (is_abandoned(o, w))
 		return;

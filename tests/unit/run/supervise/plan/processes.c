@@ -17,7 +17,7 @@ void
 processes_start(struct processes *p, const struct processes_traits *t)
 {
 	p->alive =
-	    t->doubtful ? PROCESSES_ALL : PROCESSES_WORK | PROCESSES_DAEMON;
+	    t->detached ? PROCESSES_ALL : PROCESSES_WORK | PROCESSES_DAEMON;
 }
 
 void

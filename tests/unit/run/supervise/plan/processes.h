@@ -23,7 +23,7 @@ struct processes_traits {
 	unsigned need_kill;
 	unsigned denied; /* unkillable: they belong to another user */
 	unsigned stuck;	 /* unkillable: they hang in the kernel */
-	bool doubtful;	 /* the job has a process in doubt ... */
+	bool detached;	 /* the job has a process in doubt ... */
 	bool timed;	 /* ... which has outlived a timeout(1) in the job */
 };
 

@@ -156,7 +156,7 @@ search_all(const struct simulation *start, int moves, int depth)
 	explore(&search, &s, depth);
 	start_job(&search, &s);
 	explore(&search, &s, depth);
-	if (s.world.traits->doubtful) {
+	if (s.world.traits->detached) {
 		raise_doubt(&search, &s);
 		explore(&search, &s, depth);
 		extend(&search, &s, MOVE_SECOND_PASSES);
@@ -189,7 +189,7 @@ search_sample(const struct simulation *start, int count)
 		search.length = 0;
 		if (i % 2 == 0)
 			start_job(&search, &s);
-		if (i % 4 == 0 && s.world.traits->doubtful)
+		if (i % 4 == 0 && s.world.traits->detached)
 			raise_doubt(&search, &s);
 		while (search.length < SEQUENCE_MAX && goes_on(&s)) {
 			enum move move = draw_move(&seed);

@@ -98,11 +98,11 @@ targets(const struct simulation_loop *l)
 
 	if (!l->plan.sparing)
 		return PROCESSES_ALL;
-	return l->plan.stops_doubtful ? work | PROCESSES_DOUBTFUL : work;
+	return l->plan.stops_detached ? work | PROCESSES_DOUBTFUL : work;
 }
 
 static bool
-is_left_in_doubt(const struct processes *job, unsigned set)
+only_keeps_lock(const struct processes *job, unsigned set)
 {
 	return (job->alive & ~set & PROCESSES_DOUBTFUL) != 0;
 }
@@ -120,7 +120,7 @@ reap_job(const struct simulation *s, const struct simulation_loop *l)
 		.wstatus = job->wstatus,
 		.ended = job->wstatus != -1,
 		.empty = job->wstatus != -1 && rest == 0,
-		.doubtful = is_left_in_doubt(job, targets(l)),
+		.detached = only_keeps_lock(job, targets(l)),
 		.cleaning = (job->alive & PROCESSES_WORKER) && s->received,
 		.synced = l == &s->front
 			      ? l->plan.stage == PLAN_SYNCING || s->main_exited
@@ -141,7 +141,7 @@ kill_job(struct simulation *s, unsigned set)
 	return (struct plan_event){ .kind = PLAN_ON_KILLED,
 		.wstatus = w->job.wstatus,
 		.number = processes_count(set),
-		.doubtful = is_left_in_doubt(&w->job, set),
+		.detached = only_keeps_lock(&w->job, set),
 		.denied = (set & ~w->traits->denied) == 0 };
 }
 
@@ -206,7 +206,7 @@ carry_out(struct simulation *s, const struct simulation_loop *l, unsigned todo)
 
 	s->busy |= (todo & ~(unsigned)PLAN_SAY_SLOW) != 0;
 	s->sync_wanted |= (todo & PLAN_SYNC) != 0;
-	w->detached |= (todo & PLAN_DETACH) && w->policy->foreground;
+	w->returns_early |= (todo & PLAN_RETURN_EARLY) && w->policy->foreground;
 	if (todo & PLAN_TERMINATE) {
 		oracle_check_signal(&s->oracle, w, SIGTERM, targets(l));
 		processes_terminate(&w->job, w->traits, targets(l));
@@ -224,7 +224,7 @@ carry_out(struct simulation *s, const struct simulation_loop *l, unsigned todo)
 	} else if (todo & PLAN_EXIT) {
 		oracle_check_exit(&s->oracle, w, plan_verdict(&l->plan));
 		w->front_alive = false;
-		if (w->detached)
+		if (w->returns_early)
 			simulation_post(s, PLAN_ON_FRONT_GONE);
 	}
 }
@@ -242,7 +242,7 @@ static bool
 hangs_in(struct simulation *s, const struct plan_actions *a)
 {
 	bool leaves_front =
-	    s->keeper.plan.detached && s->world.policy->foreground;
+	    s->keeper.plan.returns_early && s->world.policy->foreground;
 	bool acts = a->todo != 0 || a->request != PLAN_NO_REQUEST;
 
 	if (!acts || leaves_front || s->actions_left == 0 ||
@@ -345,7 +345,7 @@ end_turn(
 	if (can_act(s, l))
 		feed_news(s, l, renewer_run(&l->renewer, &s->world, mode));
 	feed_kind(s, l, PLAN_ON_TIME);
-	l->renewer.confirms |= l->plan.doubtful && !s->world.policy->warn_only;
+	l->renewer.confirms |= l->plan.detached && !s->world.policy->warn_only;
 }
 
 static void

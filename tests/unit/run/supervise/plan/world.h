@@ -34,7 +34,7 @@ struct world {
 	int keeper_stops;
 	int start_status; /* of a start that has failed; or 0 */
 	bool front_alive;
-	bool detached; /* the keeper has let the call of a command return */
+	bool returns_early; /* the keeper has let the call of a command return */
 	bool in_exec;  /* the keeper waits for the command's exec */
 	bool offered;  /* a script can still be told its token */
 	bool relies; /* the job was started under the lock, or told its token */

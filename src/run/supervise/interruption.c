@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/supervise/interruption.h"
+
+#include <signal.h>
+
+#include "run/supervise/loop.h"
+
+/* Until the main process has been seen, it has our dispositions. */
+void
+interruption_begin(struct interruption *i)
+{
+	struct sigaction hangup = { .sa_handler = SIG_DFL };
+
+	sigaction(SIGHUP, NULL, &hangup);
+	*i = (struct interruption){
+		.traits.ignored =
+		    hangup.sa_handler == SIG_IGN ? SIGNAL_BIT(SIGHUP) : 0
+	};
+}
+
+static void
+read_main(struct interruption *i, const struct workload *w)
+{
+	bool reaped = w->kind->adopted && w->ended;
+	struct traits traits;
+	bool seen;
+
+	if (!w->kind->adopted)
+		i->main = w->observer.process;
+	else if (!reaped && i->main.pid == 0)
+		tree_identify(w->pid, &i->main);
+	if (i->ended || (i->main.pid == 0 && !reaped))
+		return;
+	seen = !reaped && traits_read(i->main.pid, &traits);
+	i->ended = reaped || !tree_runs(&i->main);
+	if (i->ended)
+		i->ended_at = moment_now();
+	else if (seen)
+		i->traits = traits;
+}
+
+/* The signals to the job's group that can have ended one of its processes. */
+static uint64_t
+relevant_signals(const struct interruption *i, const struct workload *w)
+{
+	uint64_t signals = INTERRUPT_SIGNALS | SIGNAL_BIT(SIGKILL);
+
+	/* Under "ssh -t", this group also gets a HUP after a normal end. */
+	if (!w->kind->adopted && i->main.session == i->main.pid)
+		signals &= ~SIGNAL_BIT(SIGHUP);
+	return signals & ~i->traits.ignored;
+}
+
+/* The signals to the job's group that the page does not show yet. */
+static uint64_t
+pending_signals(const struct loop *l)
+{
+	const struct page *page = l->job.page;
+
+	/* flock has no handlers, so only a signal keeps it from reporting. */
+	if (workload_report(l->job.work) == WORKLOAD_REPORT_LOST)
+		return INTERRUPT_SIGNALS;
+	if (l->plan.policy->foreground && atomic_load(&page->sentry.pid) <= 0)
+		return proc_pending(page->front);
+	return sentry_pending(&page->sentry);
+}
+
+/*
+ * Whether a signal that the front has received can have reached the job.  If it
+ * had gone to the group, the sentry would have it, or the command would be
+ * dead.
+ */
+static bool
+may_have_arrived(const struct interruption *i, const struct page *page)
+{
+	const struct traits *t = &i->traits;
+	uint64_t survived = t->caught | t->ignored | t->blocked;
+	uint64_t queued = atomic_load(&page->forwarded) & INTERRUPT_SIGNALS;
+
+	if (i->to_group != 0 || atomic_load(&page->delivered))
+		return true;
+	if (queued == 0 || i->ended)
+		return queued != 0;
+	return atomic_load(&page->sentry.pid) <= 0 &&
+	       (t->pid == 0 || t->opaque || (queued & survived) != 0);
+}
+
+/* Whether the main process may have died of a signal that is news. */
+static bool
+is_end_an_interruption(const struct interruption *i, const struct loop *l)
+{
+	struct workload *w = l->job.work;
+	uint64_t seen = i->to_group | atomic_load(&l->job.page->forwarded);
+	bool status_is_due = w->kind->adopted ? !w->ended
+					      : tree_lives(&i->main) ||
+						    workload_report(w) ==
+							WORKLOAD_REPORT_PENDING;
+
+	return status_is_due ||
+	       interrupt_is_news(workload_main_status(w), seen);
+}
+
+void
+interruption_update(struct interruption *i, const struct loop *l)
+{
+	struct workload *w = l->job.work;
+	const struct page *page = l->job.page;
+	uint64_t pending = pending_signals(l), relevant, unforwarded;
+
+	read_main(i, w);
+	relevant = relevant_signals(i, w);
+	if ((pending & relevant & ~i->pending) != 0)
+		w->interrupted = moment_later(w->interrupted, moment_now());
+	i->pending = pending;
+	unforwarded = atomic_load(&page->received) & ~page->forwarded;
+	i->to_group |=
+	    (pending | unforwarded | page->sentry.received) & relevant;
+	if (may_have_arrived(i, page))
+		w->interrupted =
+		    moment_later(w->interrupted, moment_load(&page->signalled));
+	lineage_interrupted(&w->lineage, w->interrupted);
+	i->at = w->lingering ? MOMENT_NEVER : w->interrupted;
+	if (i->ended && is_end_an_interruption(i, l))
+		i->at = moment_later(i->at, i->ended_at);
+}
+
+struct interrupt_facts
+interruption_end(const struct loop *l, int wstatus, uint64_t to_group)
+{
+	const struct workload *w = l->job.work;
+
+	return (struct interrupt_facts){ .wstatus = wstatus,
+		.running = wstatus == OBSERVER_RUNNING,
+		.abandoned = w->abandoned,
+		.waiter_died = workload_report(w) == WORKLOAD_REPORT_LOST,
+		.received = atomic_load(&l->job.page->received),
+		.forwarded = atomic_load(&l->job.page->forwarded),
+		.to_group = to_group };
+}

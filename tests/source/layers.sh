@@ -135,7 +135,7 @@ across() {
 
 # What OBJECTS use besides the pure functions that a plan may call, and what compilers add.
 impure() {
-	uses "$@" | grep -vE ' (plan(_.*)?|interrupt_.*|deadline_min|mem(cpy|move|set|cmp)|_GLOBAL_OFFSET_TABLE_)$' |
+	uses "$@" | grep -vE ' (plan(_.*)?|overdue_.*|interrupt_.*|deadline_min|mem(cpy|move|set|cmp)|_GLOBAL_OFFSET_TABLE_)$' |
 		grep -vE ' __(stack_chk|[a-z]*san|sanitizer|gcov|aeabi|(start|stop)_asan)_| __u?(div|mod|divmod)di[34]$' |
 		sed 's/^\([^ ]*\) /src\/\1.c uses /'
 }

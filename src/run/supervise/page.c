@@ -47,6 +47,12 @@ page_lease(const struct page *page)
 }
 
 void
+page_expect_keeper(struct page *page, int64_t at)
+{
+	atomic_store(&page->keeper_due, at);
+}
+
+void
 page_note_signal(struct page *page, int number)
 {
 	if (interrupt_is_stop_signal(number))

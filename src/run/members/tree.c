@@ -167,13 +167,14 @@ bool
 tree_is_outside(struct tree *t, const struct tree_process *p)
 {
 	const struct tree_process *parent = tree_parent(t, p);
+	bool cut_off = parent == NULL || parent->outside;
 
-	if (p->home == -1 || p->home == p->session)
-		return p->home == -1;
-	/* After a loss nothing is judged.  An orphan's parent has exited. */
-	if (!p->judged)
-		return parent == NULL || parent->outside;
-	return tree_has_left(p);
+	if (p->home == -1)
+		return true;
+	if (p->home == p->session)
+		return tree_has_left(p) && cut_off && !p->has_lock;
+	/* After a loss little is judged.  An orphan's parent has exited. */
+	return p->judged ? tree_has_left(p) : cut_off;
 }
 
 bool
@@ -458,7 +459,11 @@ descend(struct tree *t, size_t from, tree_found *found, void *arg)
 		return;
 	}
 	for (size_t i = from; i < t->count; i++) {
-		if (i > 0 || tree_lives(&t->known[0]))
+		bool lives = i > 0 || tree_lives(&t->known[0]);
+
+		if (lives && i == 0)
+			t->known[0].inode = proc_inode(t->known[0].pid);
+		if (lives)
 			add_process(t, i);
 		tell(t, before, found, arg);
 		before = t->count;

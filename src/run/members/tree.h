@@ -25,7 +25,7 @@
 struct tree_process {
 	pid_t pid;
 	uint64_t started; /* clock ticks since boot; 0: /proc does not tell */
-	uint64_t inode;	  /* from proc_inode(), when it was added */
+	uint64_t inode;	  /* from proc_inode(); a survey renews it */
 	bool alone;	  /* when it was last seen it had one thread */
 	char role;	  /* for the tree's user; 0 at first */
 	pid_t parent, session;

@@ -35,14 +35,6 @@ is_exempt(const struct workload *w, pid_t pid)
 	return pid <= 1 || pid == getpid() || pid == w->waiter.pid;
 }
 
-/* A loss spares the daemons of a background job, but not those of a command. */
-static bool
-is_spared(const struct workload *w, const struct tree_process *p)
-{
-	return !w->kind->adopted &&
-	       (p->outside || p->membership == MEMBERSHIP_DISMISSED);
-}
-
 /* The list may be hours old, so its pids may have been reused. */
 static void
 add_tree(const struct workload *w, const struct tree *t, int signal)
@@ -50,8 +42,9 @@ add_tree(const struct workload *w, const struct tree *t, int signal)
 	for (size_t i = 0; t != NULL && i < t->count; i++) {
 		const struct tree_process *p = &t->known[i];
 
-		if (is_exempt(w, p->pid) || is_spared(w, p) ||
-		    !tree_is_unchanged(p) || found.count == TREE_MAX)
+		if (is_exempt(w, p->pid) || p->home == -1 ||
+		    workload_spares(w, p) || !tree_is_unchanged(p) ||
+		    found.count == TREE_MAX)
 			continue;
 		lineage_tag(&w->lineage, p->pid);
 		kill(p->pid, signal);

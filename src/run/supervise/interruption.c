@@ -48,7 +48,7 @@ relevant_signals(const struct interruption *i, const struct workload *w)
 	/* Under "ssh -t", this group also gets a HUP after a normal end. */
 	if (!w->kind->adopted && i->main.session == i->main.pid)
 		signals &= ~SIGNAL_BIT(SIGHUP);
-	return signals & ~i->traits.ignored;
+	return signals;
 }
 
 /* The signals to the job's group that the page does not show yet. */
@@ -105,10 +105,12 @@ interruption_update(struct interruption *i, const struct loop *l)
 {
 	struct workload *w = l->job.work;
 	const struct page *page = l->job.page;
-	uint64_t pending = pending_signals(l), relevant, unforwarded;
+	/* A trap often begins by ignoring its signal. */
+	uint64_t ignored = i->traits.ignored, relevant, pending, unforwarded;
 
 	read_main(i, w);
-	relevant = relevant_signals(i, w);
+	relevant = relevant_signals(i, w) & ~ignored;
+	pending = pending_signals(l);
 	if ((pending & relevant & ~i->pending) != 0)
 		w->interrupted = moment_later(w->interrupted, moment_now());
 	i->pending = pending;

@@ -50,12 +50,12 @@ end_due_at(const struct plan *front, const struct plan_event *e)
 
 	if (front->returned || e->keeper.stage >= PLAN_RELEASING)
 		return 0;
-	if (!e->ended || e->keeper.stage == PLAN_LINGERING)
+	if (!e->ended || (e->keeper.stage == PLAN_LINGERING && !e->empty))
 		return DEADLINE_NEVER;
 	action = plan_end_action(front, e->end);
 	if (e->empty ||
 	    (action == INTERRUPT_LEAVE && e->keeper.cause == PLAN_NO_CAUSE))
-		return 0;
+		return front->ended + PLAN_PATIENCE; /* it reads its signals */
 	if (action == INTERRUPT_STOP_WORK || action == INTERRUPT_STOP_ALL)
 		return front->ended + front->policy->stop_timeout;
 	return DEADLINE_NEVER;
@@ -95,12 +95,17 @@ overdue_times(const struct plan *front, const struct plan_event *e, int64_t now)
 	int64_t hung = after(blocked, PLAN_KEEPER_TIME);
 	int64_t kill_at =
 	    k->stage < PLAN_RELEASING ? kill_due_at(front, e) : DEADLINE_NEVER;
+	/* A new keeper would begin the grace of that loss anew. */
+	bool missed_loss = plan_is_gone(front->lock) &&
+			   !plan_is_gone(k->lock) && !policy->warn_only;
 	bool may_replace = !policy->foreground && !front->replaced_hung &&
-			   e->ended && k->stage < PLAN_KILLING;
+			   e->ended && k->stage < PLAN_KILLING &&
+			   !front->returned && !missed_loss;
 	struct overdue_times t = {
 		.take_over_at = deadline_min(lease_due_at(e),
 		    deadline_min(after(later(blocked, kill_at), apart),
-			later(hung, end_due_at(front, e)))),
+			may_replace ? DEADLINE_NEVER
+				    : later(hung, end_due_at(front, e)))),
 		.replace_at = may_replace ? hung : DEADLINE_NEVER,
 		.look_at = now < kill_at ? deadline_min(kill_at,
 					       now + look_interval(policy))

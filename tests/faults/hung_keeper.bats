@@ -36,72 +36,122 @@ hang() {
 	hang_in openat
 	wait_until beats trace
 }
-stops() { # FORM KIND STATUS
-	start_job "$1" 'step -k; true'
+is_free() { netflock -n "$lock" true 2>/dev/null; }
+
+# The call returns and the lock is free while the keeper still cannot die.
+assert_frees_with() {
+	wait_until is_free
+	assert_ends_with "$1"
+}
+
+stops() { # FORM KIND STATUS [SCRIPT]
+	start_job "$1" "${4:-step -k; true}"
 	hang
 	cause "$2"
 	assert_stopped_in_time
-	assert_ends_with "$3"
+	assert_frees_with "$3"
 }
 
-@test "a reset stops a command: TERM once, time to clean up, one message, 76" {
+@test "a reset kills a command when KILL is due: one message, 76" {
 	stops command reset 76
+	assert_between "$(last_beat beats)" $((DUE + KILL_AFTER / 2)) "$(boottime_ms)" "the last beat, in ms"
 	stderr=$(<log)
 	assert_said_only lost-by-reset
-	assert_free
 }
 
 @test "and the holders of a descriptor" { stops descriptor reset 76; }
 @test "and the command of the flock link" { stops link reset 76; }
-# bats test_tags=long
 @test "and a script" { stops script reset 76; }
 
-@test "the time limit stops a command, 124" {
+@test "the time limit kills a command, 124" {
 	LIMIT=$((TTL * 2 / 3 + 500))
 	OPTIONS="-T ${LIMIT}ms"
 	stops command limit 124
 	stderr=$(<log)
 	assert_said_only ran-longer
-	assert_free
+	assert_matches "$(netflock history "$lock")" ' 124 '
 }
 
-@test "SIGTERM reaches the command, and then its other work, but not its daemon" {
-	start_job command 'setsid -f sh -c "echo \$\$ >daemon; exec sleep 600"; sleep 600 & echo $! >work; exec step'
-	wait_until beats daemon
-	wait_for_survey
+# bats test_tags=long
+@test "the job is dead before its lease ends, in each form" {
+	local form
+	for form in command script descriptor link; do
+		start_job $form 'step -k; true'
+		hang
+		cause outage
+		wait_until has_stopped_working
+		assert_between "$(last_beat beats)" "$DUE" $((LEASE_END + $(stall_ms))) "$form: the last beat, in ms"
+		server_cont
+		assert_frees_with 76
+	done
+}
+
+@test "a step that the keeper has never seen is killed too, but not a script's daemon" {
+	mkfifo go
+	start_job script 'setsid -f sh -c "echo \$\$ >daemon; exec sleep 600"
+		step -k & read -r _ <go; setsid sh -c "echo \$\$ >unseen; exec sleep 600"; true'
+	hang
+	echo >go
+	wait_until beats unseen
+	cause reset
+	assert_frees_with 76
+	process_gone "$(<unseen)" || fail "the step runs on"
+	kill "$(<daemon)"
+}
+
+@test "SIGTERM reaches the command, its other work is killed, and the call has its status" {
+	start_job command 'sleep 600 & echo $! >work; exec step'
 	hang
 	cause signal
 	assert_stopped_in_time
-	assert_ends_with 3
+	assert_frees_with 3
 	process_gone "$(<work)" || fail "the work runs on"
-	kill "$(<daemon)"
-	assert_free
 }
 
-@test "a keeper that hangs while it sends TERM: nobody gets it twice, and nobody is left out" {
-	start_job command 'trap "echo >>trapped" TERM; step -k & until wait; do :; done'
+# ends_normally FORM STATUS: the job leaves a process behind.
+ends_normally() {
+	rm -f go
+	mkfifo go
+	start_job "$1" "step 3>&- 9>&- & read -r _ <go; exit $2"
+	hang
+	echo >go
+	wait_until is_free
+	wait_until process_gone "$JOB"
+	finish "$JOB"
+	assert_equal "$status $(<log)" "$2 " "$1: status and stderr"
+	kill -KILL "$(<step.pid)"
+	recover
+	wait_until no_process_left
+}
+
+@test "a job that ends frees its lock, keeps its status, and loses no process that it leaves behind" {
+	ends_normally command 0
+	ends_normally command 5
+	ends_normally descriptor 0
+}
+
+# bats test_tags=long
+@test "so does a script, and the command of the flock link" {
+	ends_normally script 0
+	ends_normally link 5
+}
+
+@test "with --wait-all, the lock is kept until the last process has ended" {
+	mkfifo go
+	OPTIONS=--wait-all start_job command 'step & read -r _ <go'
+	hang
+	echo >go
+	for _ in 1 2 3; do wait_for_renewal; done
+	kill -KILL "$(<step.pid)"
+	assert_frees_with 0
+}
+
+@test "a keeper that hangs in the release does not keep the call" {
+	start_job command 'exec step'
 	wait_for_renewal
-	hang_in pidfd_send_signal 2
-	cause reset
-	assert_stopped_in_time
-	assert_ends_with 76
-	assert_equal "$(wc -l <trapped)" 1 "TERMs to the shell"
-}
-
-@test "a job that has its lock runs on, even if the keeper hangs before it has begun to renew" {
-	slow_start
-	background "${SLOW[@]}" "$NETFLOCK" $TERMS "$lock" env -u LD_PRELOAD step
-	JOB=$PID FORM=command
-	wait_for_file "$SLOW_REACHED"
-	KEEPER=$(keeper_of) FRONT=$JOB
-	hang_in dup2
-	: >"$SLOW_GO"
-	wait_until beats trace
-	for _ in 1 2 3 4; do wait_for_renewal; done
-	[ ! -e terms ] || fail "it got TERM"
+	hang_in sendto
 	kill -TERM "$(<step.pid)"
-	assert_ends_with 3
-	assert_free
+	assert_frees_with 3
 }
 
 @test "a log that hangs delays no stop, and gets its message later" {
@@ -110,40 +160,52 @@ stops() { # FORM KIND STATUS
 	hang
 	cause reset
 	assert_stopped_in_time
-	wait_until assert_free 2>/dev/null
+	wait_until is_free
 	recover
 	assert_ends_with 76
 	stderr=$(<log)
 	assert_said_only lost-by-reset
 }
 
-@test "a process whose /proc hangs for the front too is stopped, and delays no other" {
-	start_job command 'sleep 600 & echo $! >blocked; step -k; true'
+blocks_no_kill() { # FORM
+	start_job "$1" 'sleep 600 & echo $! >blocked; step -k; true'
+	wait_for_survey
 	TRACED=$FRONT hang_in read 1 -f -P "/proc/$(<blocked)/stat"
 	hang
 	cause reset
 	assert_stopped_in_time
-	process_gone "$(<blocked)" || fail "it runs on"
+	wait_until process_gone "$(<blocked)"
 	recover
 	assert_ends_with 76
 }
 
+@test "a process whose /proc hangs for the front too is killed, and delays no other" {
+	blocks_no_kill command
+	blocks_no_kill descriptor
+}
+
 # bats test_tags=long
-@test "the front renews for as long as --stop-timeout gives, with each protocol" {
+@test "so it is in a script, and under the flock link" {
+	blocks_no_kill script
+	blocks_no_kill link
+}
+
+# bats test_tags=long
+@test "the lock is renewed for as long as --stop-timeout gives, with each protocol" {
 	local protocol
 	for protocol in netflock redis-py portalocker; do
 		OPTIONS="--protocol $protocol -T $((TTL / 2))ms --stop-timeout $((TTL * 3 / 2))ms"
 		start_job command 'step -k; true'
 		hang_in openat
-		wait_for_file cleaned
 		netflock --protocol "$protocol" -w 30 "$lock" "$TOOLS/boottime" >next
 		assert_ends_with 124
-		assert_between "$(last_beat beats)" $(($(<terms) + TTL)) $(($(<next) / 1000000)) "$protocol: the last beat, in ms"
+		assert_between "$(last_beat beats)" $(($(head -n 1 beats | cut -d ' ' -f 3) / 1000000 + TTL * 3 / 2)) \
+			$(($(<next) / 1000000)) "$protocol: the last beat, in ms"
 	done
 }
 
 # bats test_tags=long
-@test "the reset of a file lock stops the command" {
+@test "the reset of a file lock kills the command" {
 	export NETFLOCK_URL=file:$PWD
 	TERMS='' OPTIONS="--stop-timeout ${KILL_AFTER}ms"
 	start_job command 'exec step'
@@ -151,7 +213,7 @@ stops() { # FORM KIND STATUS
 	wait_until beats trace
 	cause reset
 	assert_stopped_in_time
-	assert_ends_with 76
+	assert_frees_with 76
 }
 
 # bats test_tags=long
@@ -168,83 +230,12 @@ stops() { # FORM KIND STATUS
 	kill -KILL "$JOB"
 }
 
-# preempt_and_recover FORM SCRIPT: the front has sent TERM for the keeper, which has then come back.
-preempt_and_recover() {
-	start_job "$@"
+@test "a keeper that recovers before KILL is due stops the job as usual" {
+	OPTIONS="--stop-timeout 1h" start_job command 'exec step'
 	hang
 	cause reset
-	wait_for_file terms
+	for _ in 1 2; do wait_for_renewal; done
 	recover
-}
-
-@test "a keeper that recovers leaves the job to the front" {
-	OPTIONS="--stop-timeout 1h"
-	preempt_and_recover command 'exec step -k'
-	wait_for_renewal
-	wait_for_renewal
-	kill -KILL "$(<step.pid)"
 	assert_ends_with 76
-	stderr=$(<log)
-	assert_said_only lost-by-reset
-	assert_free
-}
-
-@test "if the front then dies, the keeper kills the job at once" {
-	local died
-	OPTIONS="--stop-timeout 1h"
-	preempt_and_recover command 'step -k; true'
-	wait_for_renewal
-	kill -KILL "$FRONT"
-	died=$(boottime_ms)
-	wait_until process_gone "$(<step.pid)"
-	assert_between "$(last_beat beats)" 0 $((died + TTL / 3 + $(stall_ms))) "the last beat, in ms"
-	finish "$JOB"
-	wait_until no_process_left
-}
-
-stands_in() { # FORM SIGNAL [SCRIPT]
-	preempt_and_recover "$1" "${3:-step -k; true}"
-	kill "-$2" "$FRONT"
-	netflock -w 30 "$lock" "$TOOLS/boottime" >next
-	wait_until process_gone "$(<step.pid)"
-	assert_between "$(last_beat beats)" 0 $(($(<next) / 1000000 + $(stall_ms))) "$1, $2: the last beat, in ms"
-	kill -CONT "$FRONT" 2>/dev/null || :
-	finish "$JOB"
-	wait_until no_process_left
-}
-@test "a preempted keeper stops the job before the lock passes on, if the front dies or is suspended" {
-	stands_in descriptor KILL
-	stands_in descriptor STOP
-}
-# bats test_tags=long
-@test "and so it does for a command, a script and the flock link" {
-	local form
-	for form in command script link; do
-		stands_in $form KILL
-		stands_in $form STOP
-	done
-	stands_in command KILL 'trap "exit 0" TERM; step -k & wait'
-}
-
-has_read_children() { [ "$(grep -c '/fd/2"' trace)" -ge 150 ]; }
-@test "a job with many sockets and pipes: a survey reads them about once, and SIGTERM comes at once" {
-	local command
-	cat >fan <<-'EOF'
-		socket $sockets[$_], 1, 1, 0 or die for 1 .. 800;
-		open $pipes[$_], "-|", "sleep", 600 or die for 1 .. 100;
-		exec "step" unless fork;
-		wait;
-	EOF
-	start_job command 'exec perl fan'
-	background strace -qq -o trace -p "$KEEPER" -e trace=readlinkat
-	TRACERS+=("$PID")
-	wait_until has_read_children
-	kill "$PID"
-	finish
-	assert_between "$(grep -c '/fd/800"' trace)" 0 10 "reads of one descriptor"
-	command=$(command_of "$JOB")
-	cause signal
-	wait_until process_gone "$command"
-	assert_took $(($(boottime_ms) - DUE)) 0 $((200 + $(stretch 100))) "ms until the command has ended"
-	assert_ends_with 143
+	assert_equal "$(wc -l <terms)" 1 TERMs
 }

@@ -26,7 +26,8 @@ teardown() {
 	common_teardown
 }
 
-STUCK='"$TOOLS/stuck" share/data >stuck.pid &'
+# Surveys read the environment of an orphan.
+STUCK='("$TOOLS/stuck" share/data >stuck.pid &);'
 is_waiting_in() { grep -qE "$2" "/proc/$1/wchan"; }
 keeper_hangs() { process_is_in_state "$KEEPER" D || is_waiting_in "$KEEPER" 'request_wait|fuse'; }
 # hang FORM: the keeper gets stuck in the lock file, or else in a step.

@@ -15,7 +15,7 @@ work, the second job writes down when it started, and no worker's time may be la
 lock without help, except where the manual says that a survivor keeps it.
 
 The job also has bystanders.  An interruption must leave all of them alive; a reset or a lost lease only those that have
-left a script's tree.
+left a script or a descriptor.
 """
 
 import argparse
@@ -79,16 +79,18 @@ WORKLOADS = {
 CAPABILITIES = "-all,+setuid,+dac_override"
 PLAIN_USER = f"setpriv --reuid 65534 --inh-caps {CAPABILITIES} --ambient-caps {CAPABILITIES} "
 NEED_ROOT = ("sudo", "unkillable")
-IN_DOUBT = ("followed", "playbook")
-POLLING = ("followed", "closed-polled")
+# A worker that ignores HUP runs as under nohup.
+DETACHED = ("ignore", "closed", "session", "closed-session", "nohup", "followed", "playbook")
 TERMINAL_STOPS = ("ctrl-c", "hangup")
 LOSSES = ("reset", "lost-lease")
 
 # How each bystander is started.  It survives TERM and INT, so netflock would have to KILL it.
 BYSTANDER = "#!/bin/sh\ntrap '' TERM INT; echo $$ >$1.pid; exec sleep 600\n"
 OLDER = {"older": "nohup {} &", "filter": "(trap '' HUP; exec {}) &"}
-SERVICES = {"daemon": "setsid -f {}", "session": "setsid {} &", "service": "nohup {} &", "orphan": "(nohup {} &)"}
-SURVIVE_LOSS = {"--pid": {"daemon"}, "descriptor": {"daemon", "session"}, "link": {"daemon"}}
+SERVICES = {"daemon": "setsid -f {}", "orphan": "(nohup {} &)"}
+# These leave only a job whose shell has the lock's descriptor, and would otherwise keep the lock.
+DISMISSED = {"session": "setsid {} &", "service": "nohup {} &"}
+WITH_DESCRIPTOR = ("descriptor", "link")
 IN_PROCESS_GROUP = {"older", "filter", "service", "orphan"}
 
 
@@ -187,13 +189,13 @@ class Cell:
         # After INT a shell waits for a step in the foreground, so it would not die first.
         rest = "& wait $!" if self.stop == "ctrl-c" else "; true"
         step = f"{WORKLOADS[self.workload]} {rest}"
-        # Beside a background step or a polling loop, "service &" could be another step.
-        if self.stop == "ctrl-c" or self.workload in POLLING:
-            step = f"sh -c {shlex.quote(step)}{' 3>&- 9>&-' * (self.workload in POLLING)}; true"
+        # A detached step that a holder of the descriptor starts with "9>&- &" would leave the job.
+        if "9>&- &" in step:
+            step = f"sh -c {shlex.quote(step)} 3>&- 9>&-; true"
         (self.directory / "before").write_text(start_lines(OLDER))
         (self.directory / "backup").write_text(BACKUP)
         (self.directory / "playbook").write_text(PLAYBOOK)
-        (self.directory / "job").write_text(f"echo $$ >shell\n{start_lines(SERVICES)}sh ./pause\n{step}\n")
+        (self.directory / "job").write_text(f"echo $$ >shell\n{start_lines(self.services())}sh ./pause\n{step}\n")
         (self.directory / "pause").write_text("read -r _ <go\n")
         os.mkfifo(self.directory / "go")
 
@@ -215,14 +217,20 @@ class Cell:
                                     stdin=subprocess.DEVNULL, start_new_session=True, **common)
         threading.Thread(target=self.job.wait).start()  # a real parent reaps at once, which hides the status
 
+    def services(self):
+        return {**SERVICES, **(DISMISSED if self.form in WITH_DESCRIPTOR else {})}
+
     def survivor_keeps_lock(self):
         """As with flock(1), a process that has the descriptor is stopped only if the lock is taken away."""
-        has_descriptor = self.form in ("descriptor", "link") and not self.workload.startswith("closed")
-        keeps = has_descriptor or self.status_is_inferred() or self.workload in IN_DOUBT
+        has_descriptor = self.form in WITH_DESCRIPTOR and not self.workload.startswith("closed")
+        keeps = has_descriptor or self.status_is_hidden() or self.workload in DETACHED
         return self.workload == "unkillable" or (keeps and self.stop not in LOSSES)
 
-    def status_is_inferred(self):
-        return self.options.old_kernel and self.form not in ("command", "-c")
+    def status_is_hidden(self):
+        return self.options.old_kernel and not self.is_command()
+
+    def is_command(self):
+        return self.form in ("command", "-c")
 
     def end_workers(self):
         workers = [pid for pid, words in self.processes().items() if words.split()[0].endswith("worker")]
@@ -254,7 +262,7 @@ class Cell:
         self.check_bystanders()
 
     def bystanders(self):
-        return set(SERVICES) | set(OLDER if self.form in ("--pid", "descriptor") else ())
+        return set(self.services()) | set(OLDER if self.form in ("--pid", "descriptor") else ())
 
     def is_alive(self, name):
         pid = self.read(f"{name}.pid").strip()
@@ -265,7 +273,7 @@ class Cell:
     def check_bystanders(self):
         alive, expected = set(filter(self.is_alive, self.bystanders())), self.bystanders()
         if self.stop in LOSSES:
-            expected = SURVIVE_LOSS.get(self.form, set())
+            expected -= set(OLDER if self.form == "--pid" else SERVICES if self.is_command() else ())
         elif self.stop == "kill-group":
             expected -= IN_PROCESS_GROUP
         if alive != expected:
@@ -292,14 +300,8 @@ class Cell:
         untagged = self.workload in NEED_ROOT or self.form == "link"
         if self.workload == "unkillable" and self.form not in ("--pid", "descriptor"):
             await_true("no warning", lambda: "cannot be killed" in self.read("said"))
-        elif self.status_is_inferred() or (untagged and self.stop == "timeout") or self.needs_survey():
-            self.await_survey()
-
-    def needs_survey(self):
-        """Only a survey shows that a step has a trap, or that one which has detached is no daemon."""
-        # A step that ignores HUP looks like nohup.  At a terminal, its input cannot refute that.
-        like_nohup = self.workload in ("ignore", "closed") and self.stop in TERMINAL_STOPS
-        return like_nohup or self.workload in ("trap", "session", "closed-session", *IN_DOUBT)
+        elif self.workload == "trap" or (untagged and (self.stop == "timeout" or self.workload in DETACHED)):
+            self.await_survey()  # only a survey shows a trap
 
     def clean_up(self):
         while left := processes.living():

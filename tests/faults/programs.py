@@ -19,7 +19,7 @@ import sys
 
 sys.dont_write_bytecode = True
 import interruptions  # noqa: E402
-from interruptions import LOSSES, SURVIVE_LOSS, TOOLS, Failure, await_true  # noqa: E402
+from interruptions import LOSSES, TOOLS, Failure, await_true  # noqa: E402
 
 NGINX = str(TOOLS.parent / "nginx")
 FORMS = ("command", "--pid", "descriptor", "link")
@@ -37,17 +37,13 @@ def node(code):
     return shlex.join(["node", "-e", f"const {{spawn}} = require('child_process'); {code}"])
 
 
-def popen_daemon(name):
-    return ("daemon = Popen(['sleep', '600'], start_new_session=True, stdin=DEVNULL, stdout=DEVNULL, stderr=DEVNULL); "
-            f"print(daemon.pid, file=open('{name}.pid', 'w'), flush=True)")
-
-
 # Each launcher writes NAME.pid and exits.  Unlike nginx, node and Python do not pass on the locked descriptor.
 DAEMONS = {
     "nginx": f'{WITHOUT_ROOT}{shlex.quote(NGINX)} -p "$PWD" -c nginx.conf 3>&- 9>&-',
     "node": node("const daemon = spawn('sleep', ['600'], {detached: true, stdio: 'ignore'}); daemon.unref(); "
                  "require('fs').writeFileSync('node.pid', String(daemon.pid))"),
-    "python": python(popen_daemon("python")),
+    "python": python("daemon = Popen(['sleep', '600'], start_new_session=True, stdin=DEVNULL, stdout=DEVNULL, "
+                     "stderr=DEVNULL); print(daemon.pid, file=open('python.pid', 'w'), flush=True)"),
 }
 WORKLOADS = {
     "ansible": "ansible-playbook --connection local --inventory localhost, playbook.yml >log",
@@ -56,10 +52,9 @@ WORKLOADS = {
     "node-piped": node("spawn('worker', ['clean', 'progress'], {detached: true})"),
     "python": python("run(['worker', 'clean', 'progress'], start_new_session=True)"),
     "python-timeout": python("run(['worker', 'clean', 'progress'], start_new_session=True, timeout=3600)"),
-    "python-service": python(f"{popen_daemon('service')}; run(['worker', 'clean', 'progress'])"),
 }
-# The step has left the session, and its starter polls or is in an event loop.
-IN_DOUBT = ("node-detached", "node-piped", "python-timeout")
+# All others have a process with a session of its own, which keeps the lock after an interruption.
+ATTACHED = ("node",)
 
 FILES = {
     "ansible.cfg": """[defaults]
@@ -103,14 +98,14 @@ class ProgramCell(interruptions.Cell):
         os.mkfifo(self.directory / "go")
 
     def await_discovery(self):
-        """A step that is too new to judge is stopped in any case, which would hide a wrong verdict."""
+        """The step has to stay in the job through several surveys."""
         await_true("the work stalls", lambda: len(self.read("progress").split()) >= PROGRESS_BEFORE_STOP)
         self.await_survey()
 
     def survivor_keeps_lock(self):
         """The program has the descriptor, and survives if only its shell is killed."""
-        has_descriptor = self.form in ("descriptor", "link") and self.stop == "kill-shell"
-        return self.stop not in LOSSES and (has_descriptor or self.status_is_inferred() or self.workload in IN_DOUBT)
+        has_descriptor = self.form in interruptions.WITH_DESCRIPTOR and self.stop == "kill-shell"
+        return self.stop not in LOSSES and (has_descriptor or self.status_is_hidden() or self.workload not in ATTACHED)
 
     def bystanders(self):
         return set(DAEMONS)
@@ -124,12 +119,8 @@ class ProgramCell(interruptions.Cell):
         return False
 
     def check_bystanders(self):
-        """The kinds are those of SURVIVE_LOSS.  Unlike the DAEMONS, the service is still a child of its starter."""
-        kinds = dict.fromkeys(DAEMONS, "daemon")
-        if self.workload == "python-service":
-            kinds["service"] = "session"
-        spared = SURVIVE_LOSS.get(self.form, ()) if self.stop in LOSSES else kinds.values()
-        alive, expected = set(filter(self.is_alive, kinds)), {name for name in kinds if kinds[name] in spared}
+        alive = set(filter(self.is_alive, DAEMONS))
+        expected = set() if self.stop in LOSSES and self.is_command() else set(DAEMONS)
         if alive != expected:
             raise Failure(f"stopped: {sorted(expected - alive)}; left alive: {sorted(alive - expected)}")
         if "nginx" in expected:

@@ -148,34 +148,15 @@ suspendable() {
 	assert_free
 }
 
-@test "a command on a file system that answers later than the lease ends: the lock is renewed, and it runs" {
+@test "a command whose exec outlasts the lease does not run, 76" {
 	local shell
 	terms 1500 100 500
 	shell=$(realpath "$(type -P sh)")
 	run --separate-stderr strace -f -qq -o /dev/null -P "$shell" -e trace=execve -e "inject=execve:delay_enter=$((TTL * 2))000" \
-		"$NETFLOCK" $TERMS "$lock" -- "$shell" -c '"$NETFLOCK" held -q "$NETFLOCK_NAME" "$NETFLOCK_TOKEN" && echo held; exit 3' 3>&- 4>&-
-	assert_status 3
-	assert_output held
-	assert_equal "$stderr" "" stderr
+		"$NETFLOCK" $TERMS "$lock" -- "$shell" -c 'echo ran' 3>&- 4>&-
+	assert_status 76
+	assert_equal "$output" "" stdout
 	assert_free
-}
-
-@test "while exec hangs, the lock is renewed even if the front is stopped" {
-	local shell front
-	terms 1500 100 500
-	shell=$(realpath "$(type -P sh)")
-	background strace -f -qq -o /dev/null -P "$shell" -e trace=execve -e "inject=execve:delay_enter=$((TTL * 3))000" \
-		"$NETFLOCK" $TERMS "$lock" -- "$shell" -c 'exit 3'
-	wait_until held
-	wait_for_renewal
-	front=$(keeper_of "$PID") # strace's child
-	kill -STOP "$front"
-	for _ in 1 2 3 4; do wait_for_renewal; done
-	try -n "$lock" -- true
-	assert_status 75
-	kill -CONT "$front"
-	finish
-	assert_status 3
 }
 
 # A debugger at its prompt: all threads of process $1 stand still until $DEBUGGER ends.
@@ -191,10 +172,10 @@ time.sleep(100)' "$1"
 	wait_for_line "$OUT" attached
 }
 
-@test "a debugger that holds the keeper: all that was started is dead before the lease ends, and netflock ends with the debugger, 76" {
+@test "a debugger that holds the keeper: all that was started is dead before the lease ends, and netflock ends, 76" {
 	local front tree end
 	terms 3000 1000
-	background "$NETFLOCK" $TERMS "$lock" -- sh -c 'trap ": >$1" TERM; setsid "$TOOLS/beat" -t "$0" & wait' "$BEATS" "$UP"
+	background "$NETFLOCK" $TERMS "$lock" -- sh -c 'setsid "$TOOLS/beat" -t "$0" & wait' "$BEATS"
 	front=$PID
 	wait_until beats "$BEATS"
 	wait_for_renewal
@@ -202,10 +183,9 @@ time.sleep(100)' "$1"
 	debug "$(keeper_of "$front")"
 	end=$(($("$TOOLS/boottime" "$(lease_end)") / 1000000))
 	wait_until processes_gone $tree
-	kill "$DEBUGGER"
 	finish "$front"
 	assert_status 76
-	[ -e "$UP" ] || fail "there was no TERM"
+	kill "$DEBUGGER"
 	assert_between $((end - $(last_beat "$BEATS"))) $((0 - $(stall_ms))) "$TTL" "ms from the last beat to the lease's end"
 	wait_until assert_free 2>/dev/null
 }
@@ -435,7 +415,7 @@ late_keeper() {
 			struct stat st;
 			int r = (int)syscall(SYS_poll, fds, n, timeout);
 
-			while (n == 7 && !met && stat(getenv("LATE"), &st) == 0) {
+			while (n == 7 && fds[2].fd != -1 && !met && stat(getenv("LATE"), &st) == 0) {
 				usleep(1000);
 				r = (int)syscall(SYS_poll, fds, n, 0);
 				met = fds[2].revents != 0 && fds[3].revents != 0;

@@ -496,6 +496,9 @@ each_event_has_its_word_its_grade_and_its_verbosity(void **state)
 		assert_false(message_is_problem(MESSAGE_STOPPED));
 		assert_int_equal(message_is_problem(MESSAGE_LEFT_OVER),
 		    level == MESSAGE_NORMAL || level == MESSAGE_SERVICE);
+		assert_true(message_is_shown(MESSAGE_KEPT));
+		assert_int_equal(message_is_problem(MESSAGE_KEPT),
+		    message_is_problem(MESSAGE_LEFT_OVER));
 	}
 	message_form(false, false);
 }

@@ -23,6 +23,7 @@
 #include "base/os/kernel.h"
 #include "base/os/task.h"
 #include "support/needs.h"
+#include "support/subject.h"
 
 TEST(a_name_that_looks_like_fields_is_skipped)
 {
@@ -93,27 +94,17 @@ TEST(a_listing_can_begin_at_the_low_pids_of_a_container)
 
 TEST(only_a_wait_for_a_child_counts_as_one)
 {
-	static const struct {
-		const char *wchan;
-		enum proc_sleep sleep;
-	} cases[] = {
-		{ "do_wait", PROC_AWAITS_CHILD },
-		{ "do_wait.isra.0", PROC_AWAITS_CHILD },
-		{ ".do_wait", PROC_AWAITS_CHILD },
-		{ "sigsuspend.isra.0", PROC_AWAITS_CHILD },
-		{ "__x64_sys_rt_sigsuspend", PROC_AWAITS_CHILD },
-		{ "pipe_read", PROC_AWAITS_PIPE },
-		{ "anon_pipe_read", PROC_AWAITS_PIPE },
-		{ "futex_do_wait", PROC_AWAITS_OTHER },
-		{ "futex_wait_queue", PROC_AWAITS_OTHER },
-		{ "do_wait_intr_irq", PROC_AWAITS_OTHER },
-		{ "do_poll.constprop.0", PROC_AWAITS_OTHER },
-		{ "do_epoll_wait", PROC_AWAITS_OTHER },
-	};
+	static const char *const waits[] = { "do_wait", "do_wait.isra.0",
+		".do_wait", "sigsuspend.isra.0", "__x64_sys_rt_sigsuspend" };
+	static const char *const others[] = { "", "0", "pipe_read",
+		"futex_do_wait", "do_wait_intr_irq", "do_epoll_wait" };
 
-	for (size_t i = 0; i < COUNT(cases); i++)
-		if (proc_sleep_in(cases[i].wchan) != cases[i].sleep)
-			fail_msg("%s", cases[i].wchan);
+	for (size_t i = 0; i < COUNT(waits); i++)
+		if (!proc_is_child_wait(waits[i]))
+			fail_msg("%s", waits[i]);
+	for (size_t i = 0; i < COUNT(others); i++)
+		if (proc_is_child_wait(others[i]))
+			fail_msg("%s", others[i]);
 }
 
 #define NO_PID INT32_MAX
@@ -144,8 +135,8 @@ TEST(nothing_is_known_of_a_process_that_does_not_exist)
 	assert_int_equal(proc_user(NO_PID), -1);
 	assert_int_equal(proc_pending(NO_PID), 0);
 	assert_int_equal(proc_pipe(NO_PID, 0), 0);
-	assert_int_equal(proc_children(NO_PID, &child, 1), 0);
-	assert_int_equal(proc_sleep_of(NO_PID), PROC_AWAITS_UNKNOWN);
+	assert_int_equal(proc_children(NO_PID, NO_PID, &child, 1), 0);
+	assert_int_equal(proc_inode(NO_PID), 0);
 	assert_false(proc_is_thread(NO_PID));
 	assert_false(proc_is_ancestor(NO_PID));
 	assert_false(proc_hides_fds(NO_PID));
@@ -327,15 +318,6 @@ run_shell(int end, bool captured)
 }
 
 static void
-await_sleep(pid_t pid, enum proc_sleep sleep)
-{
-	for (int ms = 0; proc_sleep_of(pid) != sleep; ms++) {
-		assert_true(ms < 30000);
-		nanosleep(&(struct timespec){ .tv_nsec = 1000000 }, NULL);
-	}
-}
-
-static void
 check_shell(bool captured)
 {
 	pid_t pids[4], found[5], shell, self = getpid();
@@ -348,14 +330,17 @@ check_shell(bool captured)
 		_exit(0);
 	}
 	assert_int_equal(read(end, pids, sizeof(pids)), sizeof(pids));
-	assert_int_equal(proc_children(shell, found, 2), 2);
-	assert_int_equal(proc_children(shell, found, 5), 4);
+	assert_int_equal(proc_children(shell, shell, found, 2), 2);
+	assert_int_equal(proc_children(shell, shell, found, 5), 4);
 	for (size_t i = 0; i < 4; i++)
 		assert_int_equal(found[i], pids[3 - i]);
-	await_sleep(shell, PROC_AWAITS_OTHER);
+	subject_settle(shell);
 	assert_int_equal(proc_awaited_children(shell, found, 5), 0);
 	assert_int_equal(write(end, "", 1), 1);
-	await_sleep(shell, PROC_AWAITS_CHILD);
+	for (int ms = 0; proc_awaited_children(shell, found, 5) == 0; ms++) {
+		assert_true(ms < 30000);
+		poll(NULL, 0, 1);
+	}
 	assert_int_equal(proc_awaited_children(shell, found, 5), 3);
 	assert_int_equal(proc_awaited_children(shell, found, 2), 2);
 	assert_int_equal(found[0], pids[3]);

@@ -479,7 +479,7 @@ fork_session(const struct job *job)
 	setsid();
 	if (job->is == TERMINAL_SESSION)
 		acquire_terminal();
-	while (awaited && proc_sleep_of(parent) != PROC_AWAITS_CHILD)
+	while (awaited && proc_awaited_children(parent, &(pid_t){ 0 }, 1) == 0)
 		nanosleep(&pause, NULL);
 }
 

@@ -11,13 +11,9 @@
 
 #include "base/os/signal_names.h"
 #include "child.h"
-#include "run/supervise/census.h"
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
-#include "run/supervise/survivors.h"
-#include "run/members/sample.h"
 #include "run/workload/descriptors.h"
-#include "run/workload/init.h"
 #include "run/workload/platform.h"
 #include "run/workload/relay.h"
 #include "run/workload/script.h"
@@ -30,9 +26,8 @@
 static struct given {
 	struct signals_event signal; /* it is read once */
 	uint64_t early;
-	int told, main_status;
+	int told;
 	bool pings_fail;
-	enum workload_report report;
 } given;
 static char calls[512];
 
@@ -66,40 +61,12 @@ setpgid(pid_t pid, pid_t group)
 {
 	return 0;
 }
-void
-census_begin(struct census *c, const struct loop *l)
-{
-	*c = (struct census){ .notes.job.running = true };
-}
-void
-census_sample(struct census *c)
-{
-	called("sample");
-}
-void
-census_confirm(struct census *c)
-{
-	called("confirm");
-}
 int
 command_start(struct workload *w, const struct command *c,
     struct command_state *state, const struct deadline_cell *lease,
     struct failure *f)
 {
 	return 0;
-}
-void
-command_follow(struct workload *w, struct command_state *state)
-{
-}
-void
-command_inherit(struct workload *w, pid_t sentry)
-{
-}
-bool
-workload_has_exited(const struct workload *w)
-{
-	return false;
 }
 bool
 command_retries_fork(
@@ -127,7 +94,7 @@ descriptors_close_own(int except)
 {
 }
 bool
-init_borrow_stderr(void)
+descriptors_borrow_stderr(const char *path)
 {
 	return true;
 }
@@ -159,16 +126,6 @@ renewal_new(struct lock *lock, struct deadline_cell *lease,
 {
 	called("renewal");
 	return (struct renewal *)&given;
-}
-void
-sample_take(struct sample *s)
-{
-	called("infer");
-}
-bool
-sample_shows_interruption(struct sample *s, uint64_t signals)
-{
-	return true;
 }
 int
 script_told(int link)
@@ -222,21 +179,6 @@ void
 survey_run(struct workload *w, struct survey *s, struct deadline_cell *lease)
 {
 	called(lease != NULL ? "rehearse" : "survey");
-}
-void
-survivors_say_waiting(struct loop *l)
-{
-	called("name");
-}
-int
-workload_main_status(struct workload *w)
-{
-	return given.main_status;
-}
-enum workload_report
-workload_report(const struct workload *w)
-{
-	return given.report;
 }
 int
 workload_signal_all(struct workload *w, int signal)

@@ -32,7 +32,8 @@ transcript_add(enum message_event event, const char *text)
 		[MESSAGE_RESET] = "reset",
 		[MESSAGE_TIMED_OUT] = "timed out",
 		[MESSAGE_STOPPED] = "syslog",
-		[MESSAGE_LEFT_OVER] = "left over" };
+		[MESSAGE_LEFT_OVER] = "left over",
+		[MESSAGE_KEPT] = "kept" };
 	size_t len = strlen(transcript);
 
 	snprintf(transcript + len, sizeof(transcript) - len, "%s%s: %s",

@@ -9,6 +9,7 @@
 #include "run/members/traits.h"
 
 #define EXITED(status) ((status) << 8)
+#define TIMED_OUT EXITED(124)
 #define UNKNOWN (-1)
 #define TERM SIGNAL_BIT(SIGTERM)
 #define HUP SIGNAL_BIT(SIGHUP)
@@ -22,8 +23,8 @@
 TEST(an_undisturbed_job_leaves_its_processes_whatever_its_status)
 {
 	for (int status = 0; status < 256; status++)
-		assert_decides(LEAVE, .wstatus = EXITED(status));
-	assert_decides(LEAVE, .wstatus = UNKNOWN, .unwatched = true);
+		if (status != 124)
+			assert_decides(LEAVE, .wstatus = EXITED(status));
 	assert_decides(LEAVE, .wstatus = -2, .running = true, .kill_all = true);
 	assert_decides(LEAVE, .wstatus = EXITED(1), .received = USR1);
 }
@@ -81,30 +82,60 @@ TEST(kill_all_spares_nothing)
 	assert_decides(STOP_ALL, .kill_all = true, .received = TERM);
 }
 
-TEST(a_timeout_matters_only_after_a_normal_end)
+TEST(the_status_of_timeout_matters_only_after_a_normal_end)
 {
-	assert_decides(WAIT_TIMED, .timed = true);
-	assert_decides(WAIT_TIMED, .timed = true, .wstatus = EXITED(124));
-	assert_decides(STOP_WORK, .timed = true, .wstatus = SIGKILL);
-	assert_decides(WAIT, .timed = true, .wait_all = true);
-	assert_decides(LEAVE, .timed = true, .abandoned = true);
-	assert_decides(LEAVE, .timed = true, .wstatus = -2, .running = true);
+	assert_decides(WAIT_TIMED, .wstatus = TIMED_OUT);
+	assert_decides(WAIT_TIMED, .wstatus = TIMED_OUT, .unwatched = true);
+	assert_decides(STOP_WORK, .wstatus = TIMED_OUT, .received = TERM);
+	assert_decides(WAIT_WORK, .wstatus = TIMED_OUT, .unwatched = true,
+	    .to_group = TERM);
+	assert_decides(WAIT, .wstatus = TIMED_OUT, .wait_all = true);
+	assert_decides(LEAVE, .wstatus = TIMED_OUT, .abandoned = true);
+	assert_decides(LEAVE, .wstatus = TIMED_OUT, .running = true);
 }
 
 TEST(an_advisory_lease_leaves_all_unless_the_user_says_otherwise)
 {
 	assert_decides(LEAVE, .advisory = true, .wstatus = SIGKILL);
 	assert_decides(STOP_WORK, .advisory = true, .received = TERM);
-	assert_decides(LEAVE, .advisory = true, .timed = true);
+	assert_decides(LEAVE, .advisory = true, .wstatus = TIMED_OUT);
 	assert_decides(WAIT, .advisory = true, .wait_all = true);
 	assert_decides(STOP_ALL, .advisory = true, .kill_all = true);
 }
 
-TEST(an_inference_keeps_the_lock_but_stops_nothing)
+TEST(an_unknown_status_keeps_the_lock_but_stops_nothing)
 {
-	assert_decides(WAIT_WORK, .wstatus = UNKNOWN, .inferred = true);
+	assert_decides(WAIT_WORK, .wstatus = UNKNOWN, .unwatched = true);
+	assert_decides(
+	    WAIT_WORK, .wstatus = UNKNOWN, .unwatched = true, .to_group = TERM);
+	assert_decides(LEAVE, .wstatus = UNKNOWN, .advisory = true);
+}
+
+TEST(so_does_the_failure_of_a_script_after_a_signal)
+{
+	assert_decides(WAIT_WORK, .wstatus = EXITED(1), .unwatched = true,
+	    .to_group = HUP);
+	assert_decides(LEAVE, .wstatus = EXITED(1), .unwatched = true);
+	assert_decides(LEAVE, .unwatched = true, .to_group = TERM);
 	assert_decides(WAIT_WORK, .wstatus = EXITED(129), .unwatched = true);
 	assert_decides(LEAVE, .wstatus = EXITED(128), .unwatched = true);
+}
+
+TEST(an_end_is_news_if_it_shows_a_signal_that_was_not_seen)
+{
+	assert_false(interrupt_is_news(EXITED(0), 0));
+	assert_false(interrupt_is_news(EXITED(1), TERM));
+	assert_true(interrupt_is_news(SIGTERM, HUP));
+	assert_false(interrupt_is_news(SIGTERM, TERM));
+	assert_true(interrupt_is_news(EXITED(128 + SIGTERM), HUP));
+	assert_false(interrupt_is_news(EXITED(128 + SIGTERM), TERM));
+	/* Only the time of a stop signal is recorded. */
+	assert_true(interrupt_is_news(SIGUSR1, USR1));
+	assert_true(interrupt_is_news(SIGKILL, SIGNAL_BIT(SIGKILL)));
+	assert_false(interrupt_is_news(EXITED(128 + SIGUSR1), 0));
+	/* After one signal, an unknown status may hide a second. */
+	assert_false(interrupt_is_news(UNKNOWN, 0));
+	assert_true(interrupt_is_news(UNKNOWN, TERM));
 }
 
 TEST(a_status_above_128_can_report_a_forwarded_signal)

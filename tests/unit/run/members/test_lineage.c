@@ -7,7 +7,9 @@
 
 #include "support/test.h"
 
+#include "base/os/signal_names.h"
 #include "base/time/deadline.h"
+#include "run/members/traits.h"
 #include "support/subject.h"
 
 static struct tree tree;
@@ -38,7 +40,7 @@ child_of(pid_t parent)
 {
 	pid_t child = 0;
 
-	assert_int_equal(proc_children(parent, &child, 1), 1);
+	assert_int_equal(proc_children(parent, parent, &child, 1), 1);
 	return subject_settle(child);
 }
 
@@ -58,7 +60,7 @@ TEST(a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused)
 	assert_true(
 	    p.parent == getpid() && p.session == p.pid && p.home == p.pid);
 	assert_int_equal(p.started, proc_stat(p.pid, PROC_START_TICKS));
-	assert_false(p.terminal || p.alone);
+	assert_false(p.alone);
 	assert_true(tree_lives(&p) && tree_runs(&p));
 	earlier.started--;
 	assert_false(tree_lives(&earlier) || tree_runs(&earlier));
@@ -68,6 +70,36 @@ TEST(a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused)
 	subject_kill(p.pid);
 	assert_false(tree_lives(&p));
 	subject_end(p.pid);
+}
+
+static void
+set_up_signals(void)
+{
+	sigset_t blocked;
+
+	setsid();
+	(void)signal(SIGHUP, SIG_IGN);
+	(void)signal(SIGUSR1, _exit);
+	sigemptyset(&blocked);
+	sigaddset(&blocked, SIGUSR2);
+	pthread_sigmask(SIG_SETMASK, &blocked, NULL);
+}
+
+TEST(the_traits_of_a_process_are_read_until_it_is_a_zombie)
+{
+	const uint64_t three =
+	    SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGUSR1) | SIGNAL_BIT(SIGUSR2);
+	pid_t pid = subject_start(set_up_signals);
+	struct traits t;
+
+	assert_true(traits_read(pid, &t));
+	assert_true(t.pid == pid && t.group == pid && !t.opaque);
+	assert_int_equal(t.ignored & three, SIGNAL_BIT(SIGHUP));
+	assert_int_equal(t.caught & three, SIGNAL_BIT(SIGUSR1));
+	assert_int_equal(t.blocked & three, SIGNAL_BIT(SIGUSR2));
+	subject_kill(pid);
+	assert_false(traits_read(pid, &t));
+	subject_end(pid);
 }
 
 TEST(a_walk_reports_each_descendant_once_and_forgets_the_dead)
@@ -92,8 +124,6 @@ TEST(a_walk_reports_each_descendant_once_and_forgets_the_dead)
 	assert_true(tree.known[2].home == 7 && tree.known[2].outside &&
 		    tree.known[2].alone);
 	assert_ptr_equal(tree_parent(&tree, &tree.known[2]), &tree.known[1]);
-	assert_ptr_equal(
-	    tree_session_leader(&tree, &tree.known[2]), &tree.known[2]);
 	kill(child, SIGKILL);
 	while (tree_lives(&tree.known[2]))
 		poll(NULL, 0, 1);
@@ -160,7 +190,7 @@ TEST(an_orphan_has_the_tag_and_is_younger_than_the_lock)
 	assert_false(lineage_is_orphan(&l, &child));
 	tree_begin(&tree, root.pid);
 	reported = 0;
-	lineage_collect(&l, &tree, deadline_now(), count, NULL);
+	assert_false(lineage_collect(&l, &tree, deadline_now(), count, NULL));
 	assert_int_equal(reported, 0);
 	lineage_collect(&l, &tree, DEADLINE_NEVER, count, NULL);
 	lineage_collect(&l, &tree, DEADLINE_NEVER, count, NULL);
@@ -174,7 +204,7 @@ TEST(an_orphan_has_the_tag_and_is_younger_than_the_lock)
 
 /* The home that a search gives to DAEMON, or 0 if it is left out. */
 static pid_t
-home_of(const struct lineage *l, const struct tree_process *daemon)
+home_of(struct lineage *l, const struct tree_process *daemon)
 {
 	tree_begin(&tree, l->root.pid);
 	lineage_collect(l, &tree, DEADLINE_NEVER, NULL, NULL);
@@ -202,6 +232,56 @@ TEST(a_daemon_is_a_step_only_if_it_is_younger_than_a_complete_walk)
 	assert_int_equal(home_of(&l, &daemon), 0);
 	subject_end(daemon.pid);
 	subject_end(root.pid);
+}
+
+TEST(an_orphan_has_left_if_no_signal_came_between_it_and_the_next_walk)
+{
+	/* In ticks.  Walks are at 100 and 200, and the last one at 300. */
+	static const struct {
+		const char *name;
+		uint64_t signals[2]; /* noticed before the 2nd and the 3rd */
+		uint64_t started;
+		bool left;
+	} rows[] = {
+		{ .name = "undisturbed", .started = 299, .left = true },
+		{ .name = "since the last walk", .started = 300 },
+		{ .name = "before the walk before a signal",
+		    .signals = { 150 },
+		    .started = 99,
+		    .left = true },
+		{ .name = "with that walk",
+		    .signals = { 150 },
+		    .started = 100 },
+		{ .name = "with the signal",
+		    .signals = { 150 },
+		    .started = 150 },
+		{ .name = "after a signal that is noticed twice",
+		    .signals = { 150, 150 },
+		    .started = 151,
+		    .left = true },
+		{ .name = "a signal with a walk",
+		    .signals = { 100 },
+		    .started = 100 },
+		{ .name = "before the first of two",
+		    .signals = { 150, 250 },
+		    .started = 120 },
+		{ .name = "before the second",
+		    .signals = { 150, 250 },
+		    .started = 220 },
+	};
+
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const struct tree_process p = { .started = rows[i].started };
+		struct lineage l = { .daemons = 100 };
+
+		for (size_t walk = 0; walk < 2; walk++) {
+			lineage_interrupted(&l,
+			    (struct moment){ .ticks = rows[i].signals[walk] });
+			l.daemons += 100;
+		}
+		if (lineage_was_orphan(&l, &p) != rows[i].left)
+			fail_msg("%s", rows[i].name);
+	}
 }
 
 static void

@@ -296,15 +296,14 @@ TEST(the_sentry_records_the_stop_signals_of_kill)
 TEST(a_sentry_that_has_died_early_stands_for_kill)
 {
 	begin(LATE);
-	sentry.received = SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGUSR1);
-	assert_int_equal(sentry_script_signals(&sentry), SIGNAL_BIT(SIGKILL));
+	assert_int_equal(sentry_pending(&sentry), SIGNAL_BIT(SIGKILL));
 	sentry_reaped(&sentry, NOBODY);
 	assert_int_equal(sentry.pid, -1);
-	assert_int_equal(sentry_script_signals(&sentry), SIGNAL_BIT(SIGKILL));
+	assert_int_equal(sentry_pending(&sentry), SIGNAL_BIT(SIGKILL));
 	sentry.complete = true;
-	assert_int_equal(sentry_script_signals(&sentry), SIGNAL_BIT(SIGINT));
-	sentry.pid = 0;
-	assert_int_equal(sentry_script_signals(&sentry), 0);
+	assert_int_equal(sentry_pending(&sentry), 0);
+	sentry = (struct sentry){ .pid = 0 };
+	assert_int_equal(sentry_pending(&sentry), 0);
 }
 
 static void
@@ -314,37 +313,41 @@ lead_session(void)
 }
 
 static pid_t
-start_script(struct sentry *s, void (*prepare)(void))
+start_script(struct page *page, void (*prepare)(void))
 {
 	struct tree_process script;
 
 	assert_true(tree_identify(child_start(prepare), &script));
 	block_signals(SIG_BLOCK);
-	sentry_start_for_script(s, &script);
+	sentry_start_for_script(&page->sentry, &script, &page->signalled);
 	block_signals(SIG_UNBLOCK);
 	return script.pid;
 }
 
 TEST(the_sentry_of_a_script_joins_its_group_and_ends_with_it)
 {
-	struct sentry *s = task_share(sizeof(*s));
+	struct page *page = task_share(sizeof(*page));
+	struct sentry *s = &page->sentry;
+	uint64_t pending;
 	pid_t script;
 
-	child_end(start_script(s, lead_session));
+	child_end(start_script(page, lead_session));
 	assert_int_equal(s->pid, 0);
 	NEEDS_KERNEL(observer_has_pidfds(), "pidfd");
-	script = start_script(s, lead_group);
+	script = start_script(page, lead_group);
 	assert_true(s->pid > 0);
 	assert_int_equal(getpgid(s->pid), script);
 	kill(s->pid, SIGHUP);
-	assert_int_equal(sentry_script_signals(s), SIGNAL_BIT(SIGHUP));
+	pending = sentry_pending(s); /* first, or a signal could be missed */
+	assert_int_equal(pending | s->received, SIGNAL_BIT(SIGHUP));
 	kill(script, SIGKILL);
 	child_await(script, WEXITED);
 	kill(s->pid, SIGTERM);
 	child_end(script);
 	assert_int_equal(waitpid(s->pid, NULL, 0), s->pid);
-	assert_int_equal(
-	    sentry_script_signals(s), SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGTERM));
+	assert_int_equal(s->received, SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGTERM));
+	assert_int_equal(sentry_pending(s), 0);
+	assert_int_not_equal(moment_load(&page->signalled).ticks, 0);
 }
 
 TEST(the_page_has_the_latest_plan_and_all_signals)
@@ -361,11 +364,12 @@ TEST(the_page_has_the_latest_plan_and_all_signals)
 		    page->plans[0].survivors + page->plans[1].survivors,
 		    2 * i - 1);
 	}
-	clock_now = EARLY;
-	page_note_signal(page, SIGHUP);
-	clock_now = LATE;
 	page_note_signal(page, SIGCHLD);
-	assert_int_equal(page->signalled, EARLY);
+	assert_int_equal(moment_load(&page->signalled).ticks, 0);
+	clock_now = LATE;
+	page_note_signal(page, SIGHUP);
+	assert_int_equal(
+	    moment_load(&page->signalled).ticks, moment_now().ticks);
 	assert_int_equal(
 	    page->received, SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGCHLD));
 }

@@ -244,10 +244,9 @@ static void
 reset(void)
 {
 	static const struct workload_kind kind = { .lost = mark_lost };
-	static const struct loop_role role = { .fds = LOOP_FDS,
-		.prepare = prepare,
-		.receive = receive,
-		.act = act };
+	static const struct loop_role role = {
+		.prepare = prepare, .receive = receive, .act = act
+	};
 
 	t = (struct fixture){ .policy.stop_signal = SIGINT,
 		.work.kind = &kind,
@@ -271,19 +270,26 @@ feed(void)
 	    (struct plan_event){ .kind = PLAN_ON_SIGNAL, .number = SIGHUP });
 }
 
-TEST(only_the_keeper_publishes_its_plan)
+TEST(the_front_publishes_its_plan_only_in_place_of_an_overdue_keeper)
 {
-	for (int front = 0; front < 2; front++) {
+	static const struct {
+		const char *name;
+		struct plan plan;
+		bool published;
+	} rows[] = {
+		{ .name = "the keeper", .published = true },
+		{ .name = "the front", .plan.front = true },
+		{ .name = "a takeover",
+		    .plan = { .front = true, .overdue = true },
+		    .published = true },
+	};
+
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		reset();
-		t.page.command.executing = front == 1;
-		t.page.plans[0].survivors = 7;
-		t.loop.plan.front = front == 1;
-		t.loop.renewal = front == 1 ? NULL : (struct renewal *)&t;
+		t.loop.plan = rows[i].plan;
 		feed();
-		assert_int_equal(t.events[0].executing, front);
-		assert_int_equal(t.events[0].renewing, !front);
-		assert_int_equal(
-		    page_plan(&t.page).survivors, front == 1 ? 7 : 1);
+		CHECK(rows[i].name, page_plan(&t.page).survivors,
+		    rows[i].published);
 	}
 }
 
@@ -327,7 +333,7 @@ TEST(the_workload_follows_the_stage_of_the_plan)
 		    .plan.stage = PLAN_LINGERING,
 		    .stopping = true,
 		    .lingering = true },
-		{ .name = "a reset in doubt",
+		{ .name = "a reset while lingering",
 		    .plan = { .stage = PLAN_STOPPING, .stops_detached = true },
 		    .stopping = true,
 		    .lingering = true },
@@ -420,13 +426,12 @@ TEST(the_loop_waits_for_the_earliest_deadline)
 	assert_true(t.fds[LOOP_TIMER].fd == TIMER &&
 		    t.fds[LOOP_TIMER].events == POLLIN &&
 		    t.fds[LOOP_FDS].fd == SIGNALS);
-	assert_true(t.fds[LOOP_CHANNEL].fd == -1 &&
-		    t.fds[LOOP_RENEWAL].fd == -1 &&
-		    t.fds[LOOP_WATCHDOG].fd == -1);
+	assert_true(
+	    t.fds[LOOP_CHANNEL].fd == -1 && t.fds[LOOP_RENEWAL].fd == -1);
 	reset();
 	t.role_at = NOW + MS(20);
 	t.signalled = t.loop.plan.detached = t.policy.warn_only = true;
-	run(PLAN_RENEW_DEPUTY, 3);
+	run(PLAN_RENEW_HOLD, 3);
 	check_text("the role", t.calls,
 	    "new, publish, tend, poll 20, receive after step 2");
 	assert_true(t.loop.signalled && t.fds[LOOP_RENEWAL].fd == RENEWAL);

@@ -489,7 +489,7 @@ static const struct row causes[] = {
 	    .plan = { INTERRUPTED, .ended_normally = true },
 	    .expected = "syslog: the command has ended before its "
 			"step" STOPPED },
-	{ .name = "a reset of a process in doubt",
+	{ .name = "a reset of a detached process",
 	    .policy = { COMMAND },
 	    .plan = { .cause = PLAN_LOCK_LOSS,
 		.lock = PLAN_RESET_PENDING,
@@ -573,53 +573,6 @@ TEST(a_keeper_without_a_front_logs_only_after_the_work)
 }
 
 static void
-spare_one(struct loop *l)
-{
-	t.work.stopping = true;
-	t.work.presumed = (struct workload_group)ONE;
-	survivors_say_stopped(l);
-	survivors_say_stopped(l);
-}
-
-#define PRESUMED                                                            \
-	"left running without the lock, since the command did not seem to " \
-	"wait for "
-
-TEST(a_presumed_daemon_is_named_once)
-{
-	static const struct row rows[] = {
-		{ .name = "a failure",
-		    .policy = { COMMAND },
-		    .plan = { .stage = PLAN_LINGERING, .wstatus = SIGTERM },
-		    .expected = "left over: " PRESUMED "it: " ONE_TEXT },
-		{ .name = "a success",
-		    .policy = { COMMAND },
-		    .plan = { .stage = PLAN_DRAINING, .named_awaited = true },
-		    .expected = "syslog: " PRESUMED "it: " ONE_TEXT },
-		{ .name = "a success with -v",
-		    .policy = { COMMAND },
-		    .plan.stage = PLAN_STOPPING,
-		    .verbose = true,
-		    .expected = "left over: " PRESUMED "it: " ONE_TEXT },
-		{ .name = "while it may detach",
-		    .policy = { COMMAND },
-		    .plan.stage = PLAN_DRAINING },
-		{ .name = "without a lock",
-		    .policy.foreground = true,
-		    .plan.stage = PLAN_STOPPING },
-	};
-
-	check_rows(rows, COUNT(rows), spare_one);
-	prepare(&interrupted);
-	t.work.presumed = (struct workload_group)TWO;
-	survivors_say_stopped(&t.loop);
-	check_transcript("before the stop", NULL);
-	t.work.stopping = true;
-	survivors_say_stopped(&t.loop);
-	check_transcript("two", "left over: " PRESUMED "them: " TWO_TEXT);
-}
-
-static void
 end_after_survey_of_ssh(struct loop *l)
 {
 	t.page.clients = clients_named("ssh");
@@ -640,7 +593,7 @@ TEST(a_client_that_a_survey_saw_is_named_only_after_an_interruption)
 		    .policy = { COMMAND },
 		    .plan = { .stage = PLAN_RELEASING, .wstatus = SIGINT },
 		    .expected = "warning: " SSH },
-		{ .name = "a process in doubt",
+		{ .name = "a detached process",
 		    .plan = { .stage = PLAN_LINGERING, .sparing = true },
 		    .expected = "left over: " SSH },
 		{ .name = "a takeover",
@@ -723,7 +676,8 @@ say_two(struct loop *l)
 #define KEEPING                                            \
 	" was interrupted; keeping the lock for " TWO_TEXT \
 	", which may still be at work; to free it, "
-#define END_THEM "end them, or 'RESET NOW' leaves them running"
+#define CURE "; next time, start a service with 'setsid -f'"
+#define END_THEM "end them, or 'RESET NOW' leaves them running" CURE
 #define STUCK (PLAN_SAY_SURVIVORS | PLAN_SAY_STUCK)
 #define IN_KERNEL                                                            \
 	"error: 2 processes of the script cannot be killed (blocked in the " \
@@ -732,23 +686,23 @@ say_two(struct loop *l)
 TEST(processes_that_keep_the_lock_are_named_with_the_remedy)
 {
 	static const struct row rows[] = {
-		{ .name = "in doubt",
+		{ .name = "detached",
 		    .policy = { COMMAND },
 		    .plan = { INTERRUPTED },
 		    .todo = PLAN_SAY_DETACHED,
-		    .expected = "left over: the command" KEEPING
+		    .expected = "kept: the command" KEEPING
 				"'RESET' stops them, and with --now frees it "
-				"at once" },
+				"at once" CURE },
 		{ .name = "a file lock",
 		    .plan = { INTERRUPTED },
 		    .todo = PLAN_SAY_DETACHED,
 		    .expected =
-			"left over: the script" KEEPING "'RESET' stops them" },
+			"kept: the script" KEEPING "'RESET' stops them" CURE },
 		{ .name = "--on-lost warn",
 		    .policy = { SCRIPT, .warn_only = true },
 		    .plan = { INTERRUPTED },
 		    .todo = PLAN_SAY_DETACHED,
-		    .expected = "left over: the script" KEEPING END_THEM },
+		    .expected = "kept: the script" KEEPING END_THEM },
 		{ .name = "abandoned",
 		    .plan = { .lock = PLAN_LOST, .detached = true },
 		    .failure = "gone",
@@ -845,7 +799,7 @@ TEST(the_server_learns_which_processes_keep_the_lock)
 		      .plan = { .stage = PLAN_DRAINING, .named_awaited = true },
 		      .expected = ONE_TEXT },
 		    .prompt = true },
-		{ .row = { .name = "in doubt",
+		{ .row = { .name = "detached",
 		      .plan = { .stage = PLAN_STOPPING, .detached = true },
 		      .expected = TWO_TEXT },
 		    .prompt = true },

@@ -56,7 +56,7 @@ static struct fixture {
 	int renewals, listens, socket;
 	char requests[1024];
 	void *(*thread)(void *);
-	int thread_error, forks;
+	int thread_error;
 } t;
 
 int
@@ -601,28 +601,6 @@ TEST(without_a_thread_there_is_one_attempt_for_each_lease)
 	t.thread_error = 0;
 	tend_at(45000, PLAN_RENEW_OUTLAST);
 	assert_true(renewal_is_running(t.renewal));
-}
-
-/* The test is always the parent. */
-pid_t
-fork(void)
-{
-	errno = t.thread_error;
-	t.forks++;
-	return t.thread_error == 0 ? 1000 : -1;
-}
-
-TEST(a_deputy_is_a_process_that_leaves_the_lock_to_the_front)
-{
-	prepare(&waiting);
-	t.thread_error = EAGAIN;
-	assert_int_equal(tend_at(75, PLAN_RENEW_DEPUTY), 825);
-	t.thread_error = 0;
-	tend_at(825, PLAN_RENEW_DEPUTY);
-	assert_int_equal(
-	    renewal_tend(t.renewal, PLAN_RENEW_DEPUTY), DEADLINE_NEVER);
-	assert_true(t.forks == 2 && t.thread == NULL);
-	assert_false(renewal_is_running(t.renewal));
 }
 
 TEST(a_renewal_without_descriptors_is_a_failure_of_the_system)

@@ -111,13 +111,13 @@ prepare(struct plan_policy policy)
 	t.work = (struct workload){ .kind = &t.kind,
 		.known = &t.known,
 		.event_fd = EVENTS,
-		.input = -1,
 		.reap_at = DEADLINE_NEVER };
 	t.job = (struct loop_job){ .page = &t.page,
 		.lock = &t.lock,
 		.work = &t.work,
 		.command = &t.command,
 		.link = -1,
+		.script_stderr = -1,
 		.log = log_event };
 	assert_int_equal(
 	    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK, 0, t.channel),
@@ -258,46 +258,6 @@ TEST(the_front_stops_and_continues_with_the_command)
 	}
 }
 
-TEST(the_end_of_the_main_process_comes_with_all_its_facts)
-{
-	struct plan_event e;
-
-	keeper_in(PLAN_RUNNING, script);
-	t.ends = t.work.empty = t.work.abandoned = true;
-	t.work.detached.count = 1;
-	t.page.forwarded = SIGNAL_BIT(SIGHUP);
-	t.page.sync = PAGE_SYNC_REQUESTED;
-	given = (struct given){ .main_status = -1,
-		.signal.number = SIGINT,
-		.report = WORKLOAD_REPORT_LOST };
-	e = act(0, PLAN_REAP);
-	check_calls("a script", "sample");
-	assert_true(e.ended && e.empty && e.detached && !e.synced);
-	assert_true(e.end.abandoned && e.end.inferred && e.end.waiter_died &&
-		    !e.end.running && !e.end.timed);
-	assert_true(e.end.received == SIGNAL_BIT(SIGINT) &&
-		    e.end.forwarded == SIGNAL_BIT(SIGHUP));
-	assert_int_equal(t.loop->role->prepare(t.loop), NOW + MS(20));
-	given = (struct given){ .main_status = OBSERVER_RUNNING,
-		.report = WORKLOAD_REPORT_PENDING };
-	e = act(0, PLAN_REAP);
-	assert_true(e.end.running && !e.end.inferred && !e.end.waiter_died);
-
-	keeper_in(PLAN_SYNCING, command);
-	t.work.ended = true;
-	t.page.sync = PAGE_SYNC_DONE;
-	given.main_status = EXITED(124);
-	e = act(0, PLAN_REAP);
-	check_calls("a command", "sample");
-	assert_true(e.synced && e.end.timed && !e.detached && !e.empty);
-	assert_int_equal(t.loop->role->prepare(t.loop), WARM);
-	t.page.has_workers = true;
-	for (int status = 0; status < 2; status++) {
-		given.main_status = EXITED(status);
-		assert_int_equal(act(0, PLAN_REAP).end.timed, status);
-	}
-}
-
 TEST(each_packet_of_the_front_becomes_its_event)
 {
 	static const struct {
@@ -309,7 +269,7 @@ TEST(each_packet_of_the_front_becomes_its_event)
 		{ .name = "HUP",
 		    .packet = SIGHUP,
 		    .stage = PLAN_RUNNING,
-		    .calls = "sample, walk 0, SIGNAL" },
+		    .calls = "walk 0, SIGNAL" },
 		{ .name = "HUP in a stop",
 		    .packet = SIGHUP,
 		    .stage = PLAN_STOPPING,
@@ -354,8 +314,8 @@ TEST(each_packet_of_the_front_becomes_its_event)
 		keeper_in(PLAN_RUNNING, i == 0 ? command : script);
 		shutdown(t.channel[1], SHUT_WR);
 		receive(LOOP_CHANNEL, POLLHUP);
-		check_calls("the end",
-		    i == 0 ? "sample, walk 0, FRONT_GONE" : "FRONT_GONE");
+		check_calls(
+		    "the end", i == 0 ? "walk 0, FRONT_GONE" : "FRONT_GONE");
 		assert_int_equal(t.loop->channel, -1);
 	}
 }
@@ -382,7 +342,7 @@ TEST(a_script_gets_the_offer_once_and_settles_it)
 	check_calls("after the offer", NULL);
 	keeper_in(PLAN_LINGERING, command);
 	act(PLAN_RETURN_EARLY, PLAN_NO_REQUEST);
-	check_calls("a command's keeper detaches", "close, tell CHLD");
+	check_calls("a command's call returns early", "close, tell CHLD");
 }
 
 static const struct {
@@ -404,10 +364,10 @@ static const struct {
 	    .plan = { .stage = PLAN_DRAINING, .named_awaited = true },
 	    .pinged = true,
 	    .until = WARM },
-	{ .name = "in doubt",
+	{ .name = "detached processes",
 	    .plan = { .stage = PLAN_LINGERING, .detached = true },
 	    .until = WARM },
-	{ .name = "returns_early",
+	{ .name = "after the call has returned",
 	    .plan = { .stage = PLAN_LINGERING,
 		.detached = true,
 		.returns_early = true,

@@ -57,27 +57,42 @@ observe_child(struct observer *o)
 	return process.pid;
 }
 
-TEST(a_pidfd_is_trusted_from_linux_6_15_on)
+static bool
+trusts_pidfd_on(const char *linux_release)
 {
 	struct observer o;
 	pid_t pid = observe_child(&o);
-	bool has_status;
+	bool trusted;
 
-	release = "6.9.0";
-	assert_false(observer_pidfd_has_status(&o));
-	release = "6.14.11";
-	assert_false(observer_pidfd_has_status(&o));
-	release = "10.0";
-	has_status = observer_pidfd_has_status(&o); /* if the kernel answers */
-	release = "6.15";
-	assert_int_equal(observer_pidfd_has_status(&o), has_status);
+	release = linux_release;
 	observer_subscribe(&o);
-	assert_int_equal(observer_may_miss_status(&o), !has_status);
-	observer_unsubscribe(&o);
-	assert_int_equal(observer_may_miss_status(&o), !has_status);
 	release = NULL;
+	trusted = o.source == OBSERVER_BY_PIDFD;
+	observer_unsubscribe(&o);
 	child_end(pid);
-	close(o.pidfd);
+	descriptors_close(&o.pidfd);
+	return trusted;
+}
+
+TEST(a_pidfd_is_trusted_from_linux_6_15_on)
+{
+	assert_false(trusts_pidfd_on("6.9.0"));
+	assert_false(trusts_pidfd_on("6.14.11"));
+	/* Both are false if the real kernel does not answer. */
+	assert_int_equal(trusts_pidfd_on("6.15"), trusts_pidfd_on("10.0"));
+}
+
+TEST(an_exit_is_seen_with_or_without_a_pidfd)
+{
+	struct observer o, without;
+	pid_t pid = observe_child(&o);
+
+	without = o;
+	without.pidfd = -1;
+	assert_false(observer_has_exited(&o) || observer_has_exited(&without));
+	child_end(pid);
+	assert_true(observer_has_exited(&o) && observer_has_exited(&without));
+	descriptors_close(&o.pidfd);
 }
 
 TEST(the_status_of_another_process_with_that_pid_does_not_count)
@@ -95,13 +110,13 @@ TEST(the_status_of_another_process_with_that_pid_does_not_count)
 	child_end(pid);
 }
 
-TEST(a_job_without_a_main_process_has_no_status_to_miss)
+TEST(a_job_without_a_main_process_counts_as_running)
 {
 	struct observer o = { .pidfd = -1 };
 
 	observer_subscribe(&o);
 	assert_int_equal(o.source, OBSERVER_UNDECIDED);
-	assert_false(observer_may_miss_status(&o));
+	assert_false(observer_has_exited(&o));
 	assert_int_equal(observer_status(&o), OBSERVER_RUNNING);
 }
 

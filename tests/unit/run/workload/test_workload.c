@@ -45,7 +45,7 @@ static struct fixture {
 	struct failure failure;
 	char *argv[4];
 	pid_t spared;
-	enum triage_verdict verdict; /* on that process */
+	enum membership membership; /* of that process */
 	int64_t walk_takes, walk_uses;
 	int stops, rounds[8]; /* the signals that a kind has searched for */
 	size_t round_count;
@@ -182,45 +182,44 @@ TEST(a_command_is_followed_through_its_stops_to_its_end)
 	assert_true(t.record.count == 1 && t.record.all[0].pid == w->pid);
 	/* Its pid now belongs to another process. */
 	w->pid = other;
-	w->detached.count = w->presumed.count = 1;
+	w->detached.count = 1;
 	assert_int_equal(workload_signal(w, SIGKILL), 0);
 	kill(other, SIGUSR1);
 	assert_int_equal(waitpid(other, &wstatus, 0), other);
 	assert_int_equal(wstatus, SIGUSR1);
 	command_kind.reap(w);
-	assert_true(
-	    w->empty && w->detached.count == 0 && w->presumed.count == 0);
+	assert_true(w->empty && w->detached.count == 0);
 }
 
 /* A workload_judge. */
-static size_t
+static void
 judge(void *arg, struct tree *tree, size_t first)
 {
 	(void)arg;
 	for (size_t i = first; i < tree->count; i++)
-		tree->known[i].notes.verdict =
-		    tree->known[i].pid == t.spared ? t.verdict : TRIAGE_WORK;
-	return tree->count;
+		tree->known[i].membership = tree->known[i].pid == t.spared
+						? t.membership
+						: MEMBERSHIP_ATTACHED;
 }
 
 TEST(a_stop_spares_what_the_judge_says)
 {
 	static const struct {
 		const char *name;
-		enum triage_verdict verdict;
+		enum membership membership;
 		bool all, stops_detached, stopped;
 	} rows[] = {
-		{ .name = "work", .verdict = TRIAGE_WORK, .stopped = true },
-		{ .name = "a daemon", .verdict = TRIAGE_DAEMON },
-		{ .name = "a presumed daemon",
-		    .verdict = TRIAGE_PRESUMED_DAEMON },
-		{ .name = "in doubt", .verdict = TRIAGE_DOUBTFUL },
-		{ .name = "in doubt after a reset",
-		    .verdict = TRIAGE_DOUBTFUL,
+		{ .name = "attached",
+		    .membership = MEMBERSHIP_ATTACHED,
+		    .stopped = true },
+		{ .name = "a daemon", .membership = MEMBERSHIP_LEFT },
+		{ .name = "detached", .membership = MEMBERSHIP_DETACHED },
+		{ .name = "detached, after a reset",
+		    .membership = MEMBERSHIP_DETACHED,
 		    .stops_detached = true,
 		    .stopped = true },
 		{ .name = "a daemon after a loss",
-		    .verdict = TRIAGE_DAEMON,
+		    .membership = MEMBERSHIP_LEFT,
 		    .all = true,
 		    .stopped = true },
 	};
@@ -233,7 +232,7 @@ TEST(a_stop_spares_what_the_judge_says)
 		set_up(state);
 		w->pid = child_start(NULL);
 		t.spared = child_start(NULL);
-		t.verdict = rows[i].verdict;
+		t.membership = rows[i].membership;
 		w->judge = judge;
 		w->record = &t.record;
 		w->stops_detached = rows[i].stops_detached;
@@ -242,10 +241,8 @@ TEST(a_stop_spares_what_the_judge_says)
 		    row, workload_signal_all(w, SIGUSR1), 1 + rows[i].stopped);
 		CHECK(row, w->counted.count, 1 + rows[i].stopped);
 		CHECK(row, t.record.count, 1 + rows[i].stopped);
-		CHECK(row, w->presumed.count,
-		    t.verdict == TRIAGE_PRESUMED_DAEMON);
 		CHECK(row, w->detached.count,
-		    t.verdict == TRIAGE_DOUBTFUL && !rows[i].stopped);
+		    t.membership == MEMBERSHIP_DETACHED && !rows[i].stopped);
 		kill(t.spared, SIGUSR2);
 		waitpid(t.spared, &wstatus, 0);
 		CHECK(row, wstatus, rows[i].stopped ? SIGUSR1 : SIGUSR2);
@@ -366,13 +363,13 @@ TEST(surveys_get_rarer_with_age_and_cost_and_denser_before_term)
 	}
 }
 
-static size_t
+static void
 judge_slowly(void *arg, struct tree *tree, size_t first)
 {
 	assert_ptr_equal(arg, &t);
 	clock_now += MS(700);
 	clock_used += MS(5);
-	return judge(arg, tree, first);
+	judge(arg, tree, first);
 }
 
 static struct tree *
@@ -859,7 +856,7 @@ TEST(a_stopped_process_is_continued_unless_kill_is_due)
 	workload_terminate(w, SIGUSR1, NOW + 1);
 	child_await(w->pid, WEXITED);
 	command_kind.reap(w);
-	assert_true(w->wstatus == SIGUSR1 && w->search_until == 0);
+	assert_int_equal(w->wstatus, SIGUSR1);
 }
 
 TEST(a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop)
@@ -869,7 +866,7 @@ TEST(a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop)
 	w->pid = child_start(NULL);
 	w->judge = judge;
 	t.spared = child_start(NULL);
-	t.verdict = TRIAGE_DAEMON;
+	t.membership = MEMBERSHIP_LEFT;
 	signal_and_reap(SIGKILL, WEXITED);
 	assert_true(w->ended && !w->empty && workload_is_judged(w));
 	workload_begin_stop(w, true);
@@ -940,12 +937,13 @@ TEST(a_script_is_frozen_before_it_is_killed)
 
 		set_up(state);
 		NEEDS_KERNEL(watch_script(), "pidfd");
+		t.work.judge = judge;
 		t.work.search_until = NOW;
 		workload_kill(&t.work, NOW + 1 - late);
 		assert_int_equal(t.rounds[0], SIGSTOP);
 		assert_int_equal(t.rounds[1], late == 1 ? SIGKILL : SIGSTOP);
 		assert_int_equal(t.rounds[2 - late], SIGKILL);
-		assert_int_equal(t.search_until, 0);
+		assert_int_equal(t.search_until, DEADLINE_NEVER);
 		waitpid(t.work.pid, &wstatus, 0);
 		assert_int_equal(wstatus, SIGKILL);
 		/* Only the second empty walk shows that nothing is left. */
@@ -969,8 +967,8 @@ TEST(a_stop_signal_limits_the_search_and_continues_flock)
 	assert_true(tree_identify(child_start(NULL), &w->waiter));
 	kill(w->waiter.pid, SIGSTOP);
 	child_await(w->waiter.pid, WSTOPPED);
-	workload_terminate(w, SIGURG, NOW);
-	assert_int_equal(t.search_until, NOW);
+	workload_terminate(w, SIGURG, NOW + 10);
+	assert_int_equal(t.search_until, NOW + 5);
 	child_await(w->waiter.pid, WCONTINUED);
 	child_end(w->waiter.pid);
 	child_end(w->pid);
@@ -982,21 +980,23 @@ TEST(only_a_process_that_a_judged_stop_signals_is_marked)
 {
 	static const struct {
 		const char *name;
-		enum triage_verdict verdict;
+		enum membership membership;
 		int signal;
 		bool all, marked;
 	} rows[] = {
 		{ .name = "TERM",
-		    .verdict = TRIAGE_WORK,
+		    .membership = MEMBERSHIP_ATTACHED,
 		    .signal = SIGTERM,
 		    .marked = true },
-		{ .name = "a count", .verdict = TRIAGE_WORK },
-		{ .name = "CONT", .verdict = TRIAGE_WORK, .signal = SIGCONT },
-		{ .name = "in doubt",
-		    .verdict = TRIAGE_DOUBTFUL,
+		{ .name = "a count", .membership = MEMBERSHIP_ATTACHED },
+		{ .name = "CONT",
+		    .membership = MEMBERSHIP_ATTACHED,
+		    .signal = SIGCONT },
+		{ .name = "detached",
+		    .membership = MEMBERSHIP_DETACHED,
 		    .signal = SIGTERM },
 		{ .name = "a loss",
-		    .verdict = TRIAGE_PRESUMED_DAEMON,
+		    .membership = MEMBERSHIP_LEFT,
 		    .signal = SIGTERM,
 		    .all = true },
 	};
@@ -1010,16 +1010,27 @@ TEST(only_a_process_that_a_judged_stop_signals_is_marked)
 		const char *row = rows[i].name;
 
 		*p = (struct tree_process){ .pid = NOBODY,
-			.notes.verdict = rows[i].verdict };
+			.membership = rows[i].membership };
 		w->sparing = !rows[i].all;
 		CHECK(
 		    row, workload_includes(w, &tree, p, rows[i].signal), true);
 		CHECK(row, p->signalled, rows[i].marked);
-		CHECK(row, w->presumed.count, 0);
 	}
 	p->signalled = true;
 	workload_includes(w, &tree, p, 0);
 	assert_true(p->signalled);
+}
+
+TEST(a_loss_spares_only_a_dismissed_process)
+{
+	static struct tree tree = { .count = 2 };
+	struct tree_process *p = &tree.known[1];
+
+	t.work.stopping = true;
+	for (p->membership = MEMBERSHIP_ATTACHED;
+	     p->membership <= MEMBERSHIP_DISMISSED; p->membership++)
+		assert_int_equal(workload_includes(&t.work, &tree, p, SIGKILL),
+		    p->membership != MEMBERSHIP_DISMISSED);
 }
 
 static void
@@ -1028,7 +1039,7 @@ count_found(void *count, const struct tree_process *p)
 	*(int *)count += p->pid == t.spared;
 }
 
-TEST(orphans_are_sought_in_a_stop_and_without_a_limit_for_kill)
+TEST(orphans_are_sought_in_a_stop_until_the_deadline)
 {
 	static const struct {
 		const char *name;
@@ -1038,17 +1049,18 @@ TEST(orphans_are_sought_in_a_stop_and_without_a_limit_for_kill)
 		{ .name = "before the stop", .running = true },
 		{ .name = "TERM", .signal = SIGTERM, .found = true },
 		{ .name = "a late TERM", .signal = SIGTERM, .late = true },
-		{ .name = "KILL",
-		    .signal = SIGKILL,
-		    .late = true,
+		{ .name = "KILL", .signal = SIGKILL, .found = true },
+		{ .name = "STOP", .signal = SIGSTOP },
+		{ .name = "CONT", .signal = SIGCONT },
+		{ .name = "a count", .detached = true, .found = true },
+		{ .name = "a late count", .late = true },
+		{ .name = "while the lock is kept",
+		    .lingering = true,
+		    .detached = true },
+		{ .name = "when they have ended",
+		    .lingering = true,
 		    .found = true },
-		{ .name = "a count",
-		    .late = true,
-		    .detached = true,
-		    .found = true },
-		{ .name = "in doubt", .lingering = true, .detached = true },
-		{ .name = "after the doubt", .lingering = true, .found = true },
-		{ .name = "a reset in doubt",
+		{ .name = "a reset while lingering",
 		    .signal = SIGTERM,
 		    .lingering = true,
 		    .detached = true,
@@ -1074,9 +1086,11 @@ TEST(orphans_are_sought_in_a_stop_and_without_a_limit_for_kill)
 		w->lingering = rows[i].lingering;
 		w->detached.count = rows[i].detached;
 		w->search_until = NOW + !rows[i].late;
+		w->cut_short = false;
 		workload_find_orphans(
 		    w, &known, rows[i].signal, count_found, &found);
 		CHECK(rows[i].name, found, rows[i].found);
+		CHECK(rows[i].name, w->cut_short, rows[i].late);
 	}
 	child_end(t.spared);
 	child_end(root);

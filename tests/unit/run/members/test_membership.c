@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor sanitized limit=60 */
+#include "run/members/membership.h"
+
+#include "support/test.h"
+
+#define IS(membership, ...)                                               \
+	assert_int_equal(                                                 \
+	    membership_decide(&(struct membership_facts){ __VA_ARGS__ }), \
+	    MEMBERSHIP_##membership)
+#define WAS(membership) .previous = MEMBERSHIP_##membership
+#define BELOW(membership) .guardian = MEMBERSHIP_##membership
+#define EARLY_ORPHAN .orphan = true, .undisturbed = true
+
+TEST(a_process_detaches_by_a_session_or_by_nohup_and_for_good)
+{
+	IS(ATTACHED, .undisturbed = true);
+	IS(ATTACHED, EARLY_ORPHAN);
+	IS(DETACHED, .own_session = true);
+	IS(DETACHED, .nohup = true);
+	IS(DETACHED, WAS(DETACHED));
+}
+
+TEST(it_leaves_only_if_its_parent_exits_before_any_interruption)
+{
+	IS(LEFT, .own_session = true, EARLY_ORPHAN);
+	IS(LEFT, .nohup = true, EARLY_ORPHAN);
+	IS(LEFT, WAS(DETACHED), EARLY_ORPHAN);
+	IS(DETACHED, .own_session = true, .undisturbed = true);
+	IS(DETACHED, .own_session = true, .orphan = true);
+	IS(LEFT, WAS(LEFT), .orphan = true);
+}
+
+TEST(a_process_that_is_older_than_the_lock_has_left)
+{
+	IS(LEFT, .older = true);
+}
+
+TEST(only_a_detached_process_is_dismissed)
+{
+	IS(DISMISSED, .dismissed = true, .own_session = true);
+	IS(DISMISSED, .dismissed = true, .nohup = true, WAS(LEFT));
+	IS(DISMISSED, WAS(DISMISSED), .older = true);
+	IS(ATTACHED, .dismissed = true);
+}
+
+TEST(descendants_follow_their_parent)
+{
+	IS(DETACHED, BELOW(DETACHED), .undisturbed = true);
+	IS(LEFT, BELOW(LEFT), WAS(DETACHED));
+	IS(DISMISSED, BELOW(DISMISSED));
+}
+
+TEST(the_main_process_and_what_is_being_stopped_never_detach)
+{
+	IS(ATTACHED, .essential = true, .own_session = true, EARLY_ORPHAN);
+	IS(ATTACHED, .essential = true, .older = true, BELOW(DISMISSED));
+	IS(ATTACHED, .essential = true, .timed_out = true);
+}
+
+TEST(after_a_timeout_only_its_process_group_keeps_the_lock)
+{
+	IS(DETACHED, .timed_out = true);
+	IS(DETACHED, .timed_out = true, .nohup = true, EARLY_ORPHAN);
+	IS(DETACHED, .timed_out = true, .own_session = true, BELOW(DETACHED));
+	IS(LEFT, .timed_out = true, .in_callers_group = true);
+	IS(LEFT, .timed_out = true, .own_session = true);
+	IS(LEFT, .timed_out = true, WAS(LEFT));
+}
+
+TEST(a_new_process_of_a_lingering_job_keeps_the_lock)
+{
+	IS(DETACHED, .lingering = true, EARLY_ORPHAN);
+	IS(DETACHED, .lingering = true, .timed_out = true, .own_session = true);
+	IS(LEFT, .lingering = true, BELOW(LEFT));
+}
+
+RUN_TESTS()

@@ -516,7 +516,7 @@ static const struct row causes[] = {
 	    .plan = { .stage = PLAN_RUNNING, .sparing = true },
 	    .expected = "left over: the script has ended, but its "
 			"descriptor is still open" STOPPED },
-	{ .name = "an inference",
+	{ .name = "an unknown status",
 	    .plan = { .stage = PLAN_DRAINING, .sparing = true },
 	    .expected = "left over: the script seems to have been "
 			"interrupted" STOPPED },

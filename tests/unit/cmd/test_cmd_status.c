@@ -101,7 +101,8 @@ static const struct call lock_details[] = {
 	{ .name = "survivors are named, with the way to free the lock",
 	    .words = "status a", .locks = { LOCK("a", HELD(SURVIVED)) },
 	    .out = LINES "pg_dump\n" IN "kept for 12 (sleep)\n"
-		   IN "to free  'netflock reset a' stops them, and with --now frees it at once\n" IN "token" LINES },
+		   IN "to free  'netflock reset a' stops them, and with --now frees it at once\n"
+		   IN "to avoid start a service with 'setsid -f'\n" IN "token" LINES },
 	{ .name = "survivors of a reset need --now",
 	    .words = "status a", .locks = { LOCK("a", HELD(SURVIVED, RESET_BY_ANN)) },
 	    .out = LINES "(it hangs), connected\n" LINES IN "to free  end them, or use 'netflock reset --now a'\n" LINES },
@@ -109,7 +110,8 @@ static const struct call lock_details[] = {
 	    .words = "status a",
 	    .locks = { LOCK("a", HELD(.endless = true, SURVIVED, WITH_B_AND_C), LOCATIONS(SERVER("/run/a", .medium = SNAPSHOT_FILE))) },
 	    .out = "a: held\n  file     /run/a\n" OPS_HOLDS IN "held for 5s\n" IN "command  pg_dump\n"
-		   IN "kept for 12 (sleep)\n" IN "to free  'netflock reset a' stops them\n" IN "token    t1\n" },
+		   IN "kept for 12 (sleep)\n" IN "to free  'netflock reset a' stops them\n"
+		   IN "to avoid start a service with 'setsid -f'\n" IN "token    t1\n" },
 	{ .name = "each kind of library lock says when it ends",
 	    .words = "status a",
 	    .locks = { LOCK("a", HOLDERS(HOLDER("1", .kind = SNAPSHOT_PROGRAM), HOLDER("2", PROGRAM, .data = true),

@@ -162,8 +162,12 @@ struct deferral {
 static void
 defer(struct deferral *d)
 {
+	static struct tree none;
+
 	*d = (struct deferral){ .marker = choose(open_file(O_RDWR), 1),
 		.facts = { .marker = &d->marker,
+		    .known = &none,
+		    .until = DEADLINE_NEVER,
 		    .state = MARKER_HELD,
 		    .waiter = &d->waiter,
 		    .command = &d->command,
@@ -225,6 +229,9 @@ TEST(under_an_fcntl_lock_the_whole_host_is_searched)
 	assert_true(witness_update(&d.witness, &d.facts));
 	assert_int_equal(d.witness.process.process.pid, older);
 	subject_end(older);
+	d.facts.until = 0; /* a search that is cut short proves nothing */
+	assert_true(witness_update(&d.witness, &d.facts));
+	d.facts.until = DEADLINE_NEVER;
 	assert_false(witness_update(&d.witness, &d.facts));
 	subject_end(d.command.pid);
 	close(other);

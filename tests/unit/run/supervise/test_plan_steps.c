@@ -60,7 +60,8 @@ static const struct row starts[] = {
 	    .after.stage = PLAN_RUNNING,
 	    .actions = { .todo = PLAN_ANNOUNCE,
 		.renew = PLAN_RENEW_HOLD,
-		.wake_at = MS(20000) } },
+		.wake_at = MS(20000),
+		.signal_at = MS(20000) } },
 	{ .name = "a lock that cannot be lost is not renewed",
 	    .policy = { .foreground = true, .locked = true },
 	    .before.stage = PLAN_RUNNING,
@@ -251,7 +252,7 @@ static const struct row ends[] = {
 	{ .name = "a step that outlives its timeout has no time limit",
 	    .policy = { SCRIPT },
 	    .before = { .stage = PLAN_RUNNING, .due = MS(5000) },
-	    .event = { ENDED, .end.timed = true },
+	    .event = { ENDED, .end.wstatus = EXITED(STATUS_TIMEOUT) },
 	    .after = { .stage = PLAN_DRAINING,
 		.sparing = true,
 		.ended_normally = true,
@@ -316,8 +317,8 @@ static const struct row ends[] = {
 	    .actions.todo = PLAN_EXIT },
 };
 
-static const struct row doubts[] = {
-	{ .name = "a process in doubt has time to become a daemon",
+static const struct row detached[] = {
+	{ .name = "a detached process has time to exit",
 	    .policy = { COMMAND },
 	    .before = { .stage = PLAN_DRAINING, .until = MS(1001) },
 	    .event = { ENDED, .empty = true, .detached = true },
@@ -376,7 +377,7 @@ static const struct row doubts[] = {
 		.detached = true,
 		.wstatus = EXITED(STATUS_OS),
 		.ended = MS(500) } },
-	{ .name = "a reset stops a process in doubt",
+	{ .name = "a reset stops a detached process",
 	    .policy = { COMMAND },
 	    .before = { .stage = PLAN_LINGERING, .returns_early = true },
 	    .event = { .kind = PLAN_ON_LOSS, .lock = PLAN_RESET_PENDING },
@@ -387,16 +388,7 @@ static const struct row doubts[] = {
 		.stops_detached = true,
 		.kill_at = MS(8000) },
 	    .actions.todo = FIRST_LOSS | PLAN_TERMINATE },
-	{ .name =
-		"a front that waits in place of its keeper can be interrupted",
-	    .policy = { COMMAND },
-	    .before = { .stage = PLAN_DRAINING,
-		.inherited = true,
-		.ended_normally = true },
-	    .event = { .kind = PLAN_ON_SIGNAL, .number = SIGINT },
-	    .after = { .stage = PLAN_STOPPING, .cause = PLAN_INTERRUPTED },
-	    .actions.todo = PLAN_SIGNAL_MAIN | PLAN_TERMINATE },
-	{ .name = "the death of the front stops no process in doubt",
+	{ .name = "the death of the front stops no detached process",
 	    .policy = { COMMAND },
 	    .before = { .stage = PLAN_STOPPING,
 		.returns_early = true,
@@ -412,7 +404,7 @@ static const struct row stops[] = {
 	    .policy = { COMMAND },
 	    .before = { .stage = PLAN_RUNNING, .due = MS(1000) + 1 },
 	    .after.stage = PLAN_RUNNING,
-	    .actions.wake_at = MS(1000) + 1 },
+	    .actions = { .wake_at = MS(1000) + 1, .signal_at = MS(1000) + 1 } },
 	{ .name = "--max-runtime has passed",
 	    .policy = { COMMAND },
 	    .before = { .stage = PLAN_RUNNING, .due = MS(1000) },
@@ -420,7 +412,8 @@ static const struct row stops[] = {
 		.cause = PLAN_TIMEOUT,
 		.since = MS(1000) },
 	    .actions = { .todo = PLAN_SAY_TIMEOUT | PLAN_TERMINATE,
-		.wake_at = MS(8000) } },
+		.wake_at = MS(8000),
+		.signal_at = MS(8000) } },
 	{ .name = "the lease runs out",
 	    .policy = { COMMAND },
 	    .before.stage = PLAN_RUNNING,
@@ -459,7 +452,7 @@ static const struct row stops[] = {
 	    .before.stage = PLAN_KILLING,
 	    .event = { .kind = PLAN_ON_LOSS, .lock = PLAN_LOST },
 	    .after.stage = PLAN_KILLING },
-	{ .name = "unless a process in doubt delays that",
+	{ .name = "unless a detached process delays that",
 	    .policy = { COMMAND },
 	    .before = { .stage = PLAN_OUTLASTING, .detached = true },
 	    .event = { .kind = PLAN_ON_LOSS, .lock = PLAN_LOST },
@@ -473,7 +466,7 @@ static const struct row stops[] = {
 	    .before.stage = PLAN_RUNNING,
 	    .event.kind = PLAN_ON_SHUTDOWN,
 	    .after.stage = PLAN_RUNNING,
-	    .actions.wake_at = MS(8000) },
+	    .actions = { .wake_at = MS(8000), .signal_at = MS(8000) } },
 	{ .name = "a second shutdown does not extend that",
 	    .policy = { COMMAND },
 	    .before = { .stage = PLAN_RUNNING, .shutdown_at = MS(1000) },
@@ -527,6 +520,12 @@ static const struct row stops[] = {
 	    .event = { .kind = PLAN_ON_KILLED, .number = 1 },
 	    .after.stage = PLAN_KILLING,
 	    .actions.wake_at = MS(1005) },
+	{ .name = "a search that pauses does not use up the time to die",
+	    .policy = { SCRIPT },
+	    .before = { .stage = PLAN_KILLING, .until = MS(1000) },
+	    .event = { .kind = PLAN_ON_KILLED, .number = 1, .pause = MS(30) },
+	    .after = { .stage = PLAN_KILLING, .until = MS(1030) },
+	    .actions.wake_at = MS(1030) },
 };
 
 #define OUTLASTING(how) .stage = PLAN_OUTLASTING, .keeping = PLAN_##how
@@ -616,11 +615,12 @@ static const struct row survivors[] = {
 	    .event.kind = PLAN_ON_KEEPING,
 	    .after = { OUTLASTING(KEPT) },
 	    .actions.request = PLAN_KILL },
-	{ .name = "a refusal leaves the front's status alone",
+	{ .name = "a refusal leaves the status of a dead keeper alone",
 	    .policy = { COMMAND },
-	    .before = { OUTLASTING(ASKING), .front = true },
+	    .before = { OUTLASTING(ASKING), .front = true,
+		.cause = PLAN_KEEPER_DIED },
 	    .event = { .kind = PLAN_ON_KEEPING, .lock = PLAN_LOST },
-	    .after = { OUTLASTING(DROPPED) },
+	    .after = { OUTLASTING(DROPPED), .cause = PLAN_KEEPER_DIED },
 	    .actions.request = PLAN_KILL },
 	{ .name = "a late answer does not bring the lock back",
 	    .policy = { COMMAND },
@@ -714,129 +714,66 @@ static const struct row releases[] = {
 #define GONE(name) .kind = PLAN_ON_KEEPER_GONE, .keeper.stage = PLAN_##name
 
 #define KEEPER(name) .keeper.stage = PLAN_##name
-#define HUNG_AT(ms) .keeper_due = MS(ms), .keeper_renews = true
-#define PREEMPTED                              \
-	.after = { .stage = PLAN_PREEMPTING }, \
-	.actions.todo = PLAN_PREEMPT_KEEPER
-#define WAITS_UNTIL(at) .after.stage = PLAN_WATCHING, .actions.wake_at = (at)
+#define BLOCKED .blocked_at = MS(900)
+#define REAPING(...) \
+	.stage = PLAN_REAPING, .cause = PLAN_KEEPER_STOPPED, __VA_ARGS__
 
-/* Unless a row has keeper_due, the keeper does not hang. */
+/* test_overdue.c has the times at which the front acts. */
 static const struct row watches[] = {
-	{ .name = "a keeper has half the slack to notice a loss",
+	{ .name =
+		"the front looks at its keeper every second, and never renews",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event = { KEEPER(RUNNING), BLOCKED },
+	    .now = MS(5000),
+	    .after.stage = PLAN_WATCHING,
+	    .actions.wake_at = MS(6000),
+	    .stops_renewing = true },
+	{ .name = "an overdue keeper is killed, and has 5 ms to die",
 	    .policy = { COMMAND },
 	    WATCHING,
 	    .event = { KEEPER(RUNNING) },
-	    WAITS_UNTIL(MS(20500)),
-	    .stops_renewing = true },
-	{ .name = "then it is preempted",
+	    .now = MS(25500),
+	    .after = { REAPING(.overdue = true) },
+	    .actions = { .todo = PLAN_KILL_KEEPER, .wake_at = MS(25505) } },
+	{ .name = "after the job, it has a quarter of the slack",
 	    .policy = { COMMAND },
-	    WATCHING,
-	    .event = { KEEPER(RUNNING) },
-	    .now = MS(20500),
-	    PREEMPTED },
-	{ .name = "a hang alone is no reason for that",
-	    .policy = { COMMAND },
-	    WATCHING,
-	    .event = { KEEPER(RUNNING), HUNG_AT(200) },
-	    .now = MS(15000),
-	    WAITS_UNTIL(MS(20500)),
-	    .stops_renewing = true },
-	{ .name = "a keeper that hangs has until the time limit",
-	    .policy = { COMMAND },
-	    WATCHING,
-	    .event = { KEEPER(RUNNING), HUNG_AT(200), .keeper.due = MS(5000) },
-	    WAITS_UNTIL(MS(5000)) },
-	{ .name = "it has 150 ms to send the first signal",
-	    .policy = { COMMAND },
-	    WATCHING,
-	    .event = { KEEPER(STOPPING), HUNG_AT(900),
-		.keeper.terminating = true },
-	    WAITS_UNTIL(MS(1050)) },
-	{ .name = "but 1 s to spare the daemon of an interrupted job's trap",
-	    .policy = { COMMAND },
-	    WATCHING,
-	    .event = { KEEPER(STOPPING), HUNG_AT(900),
-		.keeper.cause = PLAN_INTERRUPTED, .keeper.terminating = true },
-	    WAITS_UNTIL(MS(1900)) },
-	{ .name = "it has 150 ms to act on a reset",
-	    .policy = { COMMAND },
-	    .before = { FRONT(WATCHING), .lock = PLAN_RESET },
-	    .event = { KEEPER(RUNNING), HUNG_AT(900) },
-	    .after = { .stage = PLAN_WATCHING, .lock = PLAN_RESET },
-	    .actions.wake_at = MS(1050) },
-	{ .name = "a search for more processes to signal is no hang",
+	    .before = { FRONT(WATCHING), .ended = MS(900) },
+	    .event = { KEEPER(RUNNING), BLOCKED, .ended = true },
+	    .now = MS(1900),
+	    .after = { REAPING(.overdue = true) },
+	    .actions = { .todo = PLAN_KILL_KEEPER, .wake_at = MS(2000) } },
+	{ .name = "the keeper of a script that has ended is killed for another",
 	    .policy = { SCRIPT },
 	    WATCHING,
-	    .event = { KEEPER(STOPPING), HUNG_AT(900),
-		.keeper.terminating = true, .keeper_progress = MS(3000) },
-	    .now = MS(3000),
-	    WAITS_UNTIL(MS(3150)) },
-	{ .name = "nor is one for more processes to kill",
-	    .policy = { SCRIPT },
-	    WATCHING,
-	    .event = { KEEPER(KILLING), HUNG_AT(900),
-		.keeper_progress = MS(3000) },
-	    .now = MS(3000),
-	    WAITS_UNTIL(MS(3150)) },
-	{ .name = "but such a search must not delay the response to a loss",
-	    .policy = { SCRIPT },
-	    .before = { FRONT(WATCHING), .lock = PLAN_RESET },
-	    .event = { KEEPER(STOPPING), HUNG_AT(900),
-		.keeper.terminating = true, .keeper_progress = MS(1000) },
-	    .after = { .stage = PLAN_WATCHING, .lock = PLAN_RESET },
-	    .actions.wake_at = MS(1050) },
-	{ .name = "it has 1 s to judge what the command has left",
+	    .event = { KEEPER(RUNNING), BLOCKED, .ended = true },
+	    .now = MS(1900),
+	    .after = { REAPING(.replaced_hung = true), .ended = MS(1900) },
+	    .actions.todo = PLAN_KILL_KEEPER },
+	{ .name = "the front counts the grace of a loss from its discovery",
 	    .policy = { COMMAND },
 	    WATCHING,
-	    .event = { KEEPER(RUNNING), HUNG_AT(900), .main_exited = true },
-	    WAITS_UNTIL(MS(1900)) },
-	{ .name = "it has until shortly before D to renew for survivors",
-	    .policy = { COMMAND },
+	    .event = { KEEPER(RUNNING), .kind = PLAN_ON_LOSS, .lock = PLAN_LOST,
+		.began = MS(500) },
+	    .after = { .stage = PLAN_WATCHING,
+		.lock = PLAN_LOST,
+		.kill_at = MS(5500) } },
+	{ .name = "while others are excluded, that is --stop-timeout",
+	    .policy = { COMMAND, .warn_only = true },
 	    WATCHING,
-	    .event = { KEEPER(OUTLASTING) },
-	    WAITS_UNTIL(MS(25500)) },
-	{ .name = "its release may be 1 s late",
-	    .policy = { COMMAND },
-	    WATCHING,
-	    .event = { KEEPER(RELEASING), HUNG_AT(40000) },
-	    WAITS_UNTIL(MS(41000)) },
+	    .event = { KEEPER(RUNNING), .kind = PLAN_ON_LOSS,
+		.lock = PLAN_FILE_RESET, .began = MS(500) },
+	    .after = { .stage = PLAN_WATCHING,
+		.lock = PLAN_FILE_RESET,
+		.kill_at = MS(7500) } },
 	{ .name = "with --on-lost warn, a loss sets no deadline",
 	    .policy = { COMMAND, .warn_only = true },
-	    .before = { FRONT(WATCHING), .lock = PLAN_LOST },
-	    .event = { KEEPER(RUNNING), HUNG_AT(200) },
-	    .after = { .stage = PLAN_WATCHING, .lock = PLAN_LOST },
-	    .actions.wake_at = NEVER },
-	{ .name = "a keeper that has started nothing has 1 s to say why",
-	    .policy = { COMMAND },
-	    .before = { FRONT(WATCHING), .since = MS(19500) + 1 },
-	    .now = MS(20500),
-	    WAITS_UNTIL(MS(20500) + 1),
-	    .stops_renewing = true },
-	{ .name = "one that has reached exec has not",
-	    .policy = { COMMAND },
-	    .before = { FRONT(WATCHING), .since = MS(20000) },
-	    .now = MS(20500),
-	    .event.executing = true,
-	    PREEMPTED },
-	{ .name = "exec may take until the first renewal",
-	    .policy = { COMMAND },
 	    WATCHING,
-	    .event = { .executing = true, .keeper_due = MS(100) },
-	    WAITS_UNTIL(MS(3000)),
-	    .stops_renewing = true },
-	{ .name = "then a deputy renews",
-	    .policy = { COMMAND },
-	    WATCHING,
-	    .event = { .executing = true, .keeper_due = MS(100) },
-	    .now = MS(3000),
-	    .after = { .stage = PLAN_WATCHING, .has_deputy = true },
-	    .actions = { .renew = PLAN_RENEW_DEPUTY, .wake_at = MS(3050) } },
-	{ .name = "the deputy ends when the keeper is back",
-	    .policy = { COMMAND },
-	    .before = { FRONT(WATCHING), .has_deputy = true },
-	    .event = { KEEPER(RUNNING) },
-	    .after.stage = PLAN_WATCHING,
-	    .stops_renewing = true },
+	    .event = { KEEPER(RUNNING), .kind = PLAN_ON_LOSS, .lock = PLAN_LOST,
+		.began = MS(500) },
+	    .after = { .stage = PLAN_WATCHING,
+		.lock = PLAN_LOST,
+		.kill_at = NEVER } },
 	{ .name = "a stopped keeper is continued",
 	    .policy = { COMMAND },
 	    WATCHING,
@@ -958,6 +895,101 @@ static const struct row takeovers[] = {
 	    .actions.request = PLAN_KILL },
 };
 
+#define OVERDUE FRONT(REAPING), .cause = PLAN_KEEPER_STOPPED, .overdue = true
+#define AFTER_END .before = { OVERDUE, .ended = MS(500) }
+#define HUNG(name) KEEPER(name), .executing = true
+#define KILLING(why) .stage = PLAN_KILLING, .cause = PLAN_##why, .overdue = true
+
+/* The front has killed a keeper that hung, and that has not died. */
+static const struct row hangs[] = {
+	{ .name = "the job is killed without TERM",
+	    .policy = { COMMAND },
+	    .before = { OVERDUE },
+	    .event = { HUNG(RUNNING) },
+	    .after = { KILLING(KEEPER_STOPPED), .wstatus = SIGKILL },
+	    .actions.request = PLAN_KILL },
+	{ .name = "the time limit is named as the reason",
+	    .policy = { COMMAND },
+	    .before = { OVERDUE },
+	    .event = { HUNG(RUNNING), .keeper.due = MS(500) },
+	    .after = { KILLING(TIMEOUT) },
+	    .actions = { .todo = PLAN_SAY_TIMEOUT, .request = PLAN_KILL } },
+	{ .name = "but not twice",
+	    .policy = { COMMAND },
+	    .before = { OVERDUE },
+	    .event = { HUNG(STOPPING), .keeper.cause = PLAN_TIMEOUT },
+	    .after = { KILLING(TIMEOUT) },
+	    .actions.request = PLAN_KILL },
+	{ .name = "so is the end of the lease",
+	    .policy = { SCRIPT },
+	    .before = { OVERDUE },
+	    .event = { KEEPER(RUNNING) },
+	    .now = MS(20000),
+	    .after = { KILLING(LOCK_LOSS), .lock = PLAN_LOST },
+	    .actions = { .todo = FIRST_LOSS | PLAN_SAY_LOST,
+		.request = PLAN_KILL } },
+	{ .name = "so is a reset",
+	    .policy = { COMMAND },
+	    .before = { OVERDUE, .lock = PLAN_RESET },
+	    .event = { HUNG(RUNNING) },
+	    .after = { KILLING(LOCK_LOSS), .lock = PLAN_RESET },
+	    .actions = { .todo = FIRST_LOSS | PLAN_SAY_LOST,
+		.request = PLAN_KILL } },
+	{ .name = "--on-lost warn does not lift a script's time limit",
+	    .policy = { SCRIPT, .warn_only = true },
+	    .before = { OVERDUE },
+	    .event = { KEEPER(RUNNING), .keeper.due = MS(500) },
+	    .after = { KILLING(TIMEOUT) },
+	    .actions = { .todo = PLAN_SAY_TIMEOUT, .request = PLAN_KILL } },
+	{ .name = "a command that has died with its keeper has not ended by "
+		  "itself",
+	    .policy = { COMMAND },
+	    .before = { OVERDUE },
+	    .event = { HUNG(RUNNING), .ended = true, .end.wstatus = SIGKILL },
+	    .after = { KILLING(KEEPER_STOPPED) },
+	    .actions.request = PLAN_KILL },
+	{ .name = "a normal end is released with its status, even after the "
+		  "limit",
+	    .policy = { COMMAND },
+	    AFTER_END,
+	    .event = { HUNG(RUNNING), .keeper.due = MS(600),
+		.end.wstatus = EXITED(3) },
+	    .after = { .stage = PLAN_RELEASING,
+		.overdue = true,
+		.ran = true,
+		.wstatus = EXITED(3) },
+	    .actions.request = PLAN_COLLECT },
+	{ .name = "so is that of a script",
+	    .policy = { SCRIPT },
+	    AFTER_END,
+	    .event = { KEEPER(RUNNING), .end.wstatus = EXITED(3) },
+	    .after = { .stage = PLAN_RELEASING,
+		.overdue = true,
+		.wstatus = EXITED(3) },
+	    .actions.request = PLAN_COLLECT },
+	{ .name = "a status that cannot be read is no success",
+	    .policy = { COMMAND },
+	    AFTER_END,
+	    .event = { HUNG(RUNNING), .end.wstatus = -1 },
+	    .after = { KILLING(KEEPER_STOPPED) },
+	    .actions.request = PLAN_KILL },
+	{ .name = "an interrupted command keeps its status",
+	    .policy = { COMMAND },
+	    AFTER_END,
+	    .event = { HUNG(RUNNING), .end.wstatus = SIGINT },
+	    .after = { KILLING(INTERRUPTED), .wstatus = SIGINT },
+	    .actions.request = PLAN_KILL },
+	{ .name = "a script that has released the lock is left alone",
+	    .policy = { SCRIPT },
+	    .before = { OVERDUE, .returned = true },
+	    .event = { KEEPER(RUNNING) },
+	    .now = MS(20000),
+	    .after = { .stage = PLAN_DONE,
+		.cause = PLAN_KEEPER_STOPPED,
+		.overdue = true },
+	    .actions.todo = PLAN_EXIT },
+};
+
 static struct plan
 complete(struct plan p, const struct plan_policy *policy)
 {
@@ -986,7 +1018,8 @@ check_plan(const struct row *row, const struct plan *got)
 	SAME(lock);
 	SAME(keeping);
 	SAME(sparing);
-	SAME(has_deputy);
+	SAME(overdue);
+	SAME(replaced_hung);
 	SAME(named_awaited);
 	SAME(named_survivors);
 	SAME(ended_normally);
@@ -1018,6 +1051,7 @@ check_actions(const struct row *row, const struct plan_actions *got)
 	SAME_IF_SET(until);
 	SAME_IF_SET(renew);
 	SAME_IF_SET(wake_at);
+	SAME_IF_SET(signal_at);
 	if (row->stops_renewing)
 		SAME(renew);
 }
@@ -1036,8 +1070,6 @@ play(const struct row *rows, size_t count)
 		policy.shutdown_grace = SHUTDOWN_GRACE;
 		plan.ran |= plan.stage == PLAN_RUNNING;
 		event.lease = lease;
-		if (event.keeper_due == 0)
-			event.keeper_due = MS(100000);
 		event.keeper = complete(event.keeper, &policy);
 		actions = plan_step(
 		    &plan, &event, row->now != 0 ? row->now : MS(1000));
@@ -1050,7 +1082,7 @@ TEST(the_keeper_takes_each_step_when_it_is_due)
 {
 	play(starts, COUNT(starts));
 	play(ends, COUNT(ends));
-	play(doubts, COUNT(doubts));
+	play(detached, COUNT(detached));
 	play(stops, COUNT(stops));
 	play(survivors, COUNT(survivors));
 	play(releases, COUNT(releases));
@@ -1060,6 +1092,7 @@ TEST(the_front_takes_over_when_that_is_due)
 {
 	play(watches, COUNT(watches));
 	play(takeovers, COUNT(takeovers));
+	play(hangs, COUNT(hangs));
 }
 
 TEST(a_new_keeper_is_not_blamed_for_its_predecessor)
@@ -1174,7 +1207,7 @@ static const struct {
 	{ .name = "KILL for the reset of a file lock",
 	    .plan = { RAN(SIGKILL), .lock = PLAN_FILE_RESET },
 	    .verdict = { .outcome = PLAN_LOST_LOCK, STATUS(76) } },
-	{ .name = "a failure with a process in doubt",
+	{ .name = "a failure with a detached process",
 	    .plan = { RAN(EXITED(1)), .returns_early = true },
 	    .verdict = { STATUS(1), .failed_early = true } },
 	{ .name = "a tolerant success", TOLERANT, .plan = { RAN(0) } },
@@ -1254,31 +1287,6 @@ TEST(the_verdict_tells_what_has_happened)
 		CHECK(name, v.started, plan.started);
 		CHECK(name, v.ran_ms, plan.ran ? 1234 : -1);
 	}
-}
-
-TEST(a_preempted_keeper_goes_on_when_the_front_is_late_for_kill)
-{
-	static const struct {
-		const char *name;
-		struct plan_policy policy;
-		int64_t progress, overdue_at;
-	} rows[] = {
-		{ .name = "the front has half the slack",
-		    .progress = MS(1000),
-		    .overdue_at = MS(25500) },
-		{ .name = "and 150 ms from its last progress",
-		    .progress = MS(25600),
-		    .overdue_at = MS(25750) },
-		{ .name = "with --on-lost warn, KILL is never due",
-		    .policy.warn_only = true,
-		    .overdue_at = NEVER },
-	};
-
-	for (size_t i = 0; i < COUNT(rows); i++)
-		CHECK(rows[i].name,
-		    plan_front_overdue_at(
-			&rows[i].policy, &lease, rows[i].progress),
-		    rows[i].overdue_at);
 }
 
 RUN_TESTS()

@@ -33,12 +33,14 @@ move_name(enum move move)
 		[MOVE_FILE_RESET] = "file reset",
 		[MOVE_SCRIPT_RELEASES] = "script releases",
 		[MOVE_MAIN_FAILS] = "main fails",
-		[MOVE_DOUBTFUL_EXITS] = "detached exits",
+		[MOVE_DETACHED_EXITS] = "detached exits",
 		[MOVE_ALL_EXIT] = "all exit",
 		[MOVE_SIGNAL] = "signal",
 		[MOVE_SHUTDOWN] = "shutdown",
 		[MOVE_OUTPUT_IS_LOST] = "output is lost",
 		[MOVE_KEEPER_STOPS] = "keeper stops",
+		[MOVE_KEEPER_SLOWS] = "keeper slows",
+		[MOVE_KEEPER_CANNOT_DIE] = "keeper cannot die",
 		[MOVE_START_FAILS] = "start fails",
 		[MOVE_EXEC_HANGS] = "exec hangs",
 		[MOVE_FORK_FAILS] = "fork fails",
@@ -54,23 +56,28 @@ can_fail(const struct simulation *s, enum move move)
 {
 	const struct world *w = &s->world;
 	bool command = w->policy->foreground;
-	bool may_hang =
-	    w->front_alive && !w->returns_early && w->keeper == WORLD_KEEPER_RUNS;
+	/* A second hung keeper would keep the lock of a detached process. */
+	bool is_last = s->oracle.overdue && w->traits->detached;
+	bool may_hang = w->front_alive && !is_last && !w->returns_early &&
+			w->keeper == WORLD_KEEPER_RUNS;
 	bool both_run = may_hang && s->actions_left == 0;
 
 	switch (move) {
 	case MOVE_KEEPER_DIES:
-		return w->front_alive && w->keeper < WORLD_KEEPER_HANGS &&
-		       s->actions_left == 0;
+		return w->front_alive && w->keeper <= WORLD_KEEPER_FROZEN &&
+		       s->actions_left == 0 && !w->keeper_cannot_die;
 	case MOVE_KEEPER_HANGS:
 		return both_run && s->keeper.plan.stage != PLAN_STARTING;
 	case MOVE_HANG_IN_ACTION:
 		return may_hang;
-	case MOVE_KEEPER_FREEZES: /* with warn_only, the front sets no deadline
-				   */
+	case MOVE_KEEPER_FREEZES: /* only a lease sets it a deadline */
 		return both_run && !w->policy->warn_only && w->policy->losable;
 	case MOVE_KEEPER_STOPS:
+	case MOVE_KEEPER_SLOWS:
 		return both_run;
+	case MOVE_KEEPER_CANNOT_DIE:
+		return w->keeper == WORLD_KEEPER_HANGS ||
+		       w->keeper == WORLD_KEEPER_FROZEN;
 	case MOVE_FRONT_DIES:
 		return both_run && !w->exec_hangs && !w->start_fails;
 	case MOVE_START_FAILS:
@@ -121,8 +128,8 @@ move_is_possible(const struct simulation *s, enum move move)
 	case MOVE_WORKER_EXITS:
 	case MOVE_ALL_EXIT:
 		return w->job.alive != 0;
-	case MOVE_DOUBTFUL_EXITS:
-		return (w->job.alive & PROCESSES_DOUBTFUL) != 0;
+	case MOVE_DETACHED_EXITS:
+		return (w->job.alive & PROCESSES_DETACHED) != 0;
 	case MOVE_TOKEN_IS_TOLD:
 	case MOVE_OFFER_IS_DROPPED:
 		return w->offered;
@@ -158,13 +165,14 @@ play_job(struct simulation *s, enum move move)
 		end_processes(s, PROCESSES_MAIN, 0);
 		break;
 	case MOVE_MAIN_FAILS:
-		end_processes(s, PROCESSES_MAIN, 3 << 8);
+		end_processes(s, PROCESSES_MAIN,
+		    (w->traits->timed ? STATUS_TIMEOUT : 3) << 8);
 		break;
 	case MOVE_WORKER_EXITS:
 		end_processes(s, PROCESSES_WORKER, 0);
 		break;
-	case MOVE_DOUBTFUL_EXITS:
-		end_processes(s, PROCESSES_DOUBTFUL, 0);
+	case MOVE_DETACHED_EXITS:
+		end_processes(s, PROCESSES_DETACHED, 0);
 		break;
 	case MOVE_ALL_EXIT:
 		end_processes(s, PROCESSES_ALL, 0);
@@ -209,6 +217,7 @@ play_host(struct world *w, enum move move)
 	w->exec_hangs |= move == MOVE_EXEC_HANGS;
 	w->fork_fails |= move == MOVE_FORK_FAILS;
 	w->renewal_hangs |= move == MOVE_RENEWAL_HANGS;
+	w->keeper_cannot_die |= move == MOVE_KEEPER_CANNOT_DIE;
 	if (move == MOVE_HOST_RECOVERS)
 		w->exec_hangs = w->fork_fails = w->renewal_hangs = false;
 }
@@ -261,7 +270,11 @@ play_failure(struct simulation *s, enum move move)
 		s->actions_left++;
 		break;
 	case MOVE_KEEPER_DIES:
-		simulation_kill_keeper(s, STATUS_INTERNAL);
+		oracle_note_keeper_death(&s->oracle, w, STATUS_INTERNAL);
+		simulation_kill_keeper(s);
+		break;
+	case MOVE_KEEPER_SLOWS:
+		w->keeper = WORLD_KEEPER_SLOW;
 		break;
 	case MOVE_KEEPER_FREEZES:
 		w->keeper = WORLD_KEEPER_FROZEN;

@@ -9,13 +9,12 @@
 
 /* How long netflock may take to notice a reset, or the end of a survivor. */
 #define REACTION_TIME (100 * DEADLINE_MS)
-/* A keeper that hangs may delay a stop by this much ... */
-#define HANG_DELAY (200 * DEADLINE_MS)
-/* ... and by this much what follows the end of the main process, or a shutdown.
- */
-#define HANG_DELAY_AT_END (1200 * DEADLINE_MS)
+/* How long a blocked keeper is left alone after the main process has ended. */
+#define BLOCKED_TIME WORLD_SECOND
+/* The front sees the hang at its next look, at most 500 ms later here. */
+#define HANG_DELAY_AT_END (BLOCKED_TIME + WORLD_SECOND / 2 + REACTION_TIME)
 #define LOSS_MESSAGES (PLAN_SAY_LOST | PLAN_SAY_LOST_AT_END)
-#define DOUBT_MESSAGES (PLAN_SAY_DETACHED | PLAN_SAY_ABANDONED)
+#define DETACHED_MESSAGES (PLAN_SAY_DETACHED | PLAN_SAY_ABANDONED)
 /* These reasons do not concern a daemon. */
 #define SPARING_REASONS \
 	((unsigned)(ORACLE_INTERRUPT | ORACLE_FRONT | ORACLE_SHUTDOWN))
@@ -29,7 +28,8 @@ oracle_new(void)
 		.shutdown_at = DEADLINE_NEVER,
 		.return_at = DEADLINE_NEVER,
 		.idle_since = DEADLINE_NEVER,
-		.hang_idle_since = DEADLINE_NEVER };
+		.over_since = DEADLINE_NEVER,
+		.blocked_at = DEADLINE_NEVER };
 }
 
 void
@@ -55,8 +55,8 @@ was_signalled(const struct world *w)
 static unsigned
 guarded(const struct oracle *o, const struct world *w)
 {
-	if (o->doubt == ORACLE_STOPPED && !w->returned)
-		return w->job.alive & PROCESSES_DOUBTFUL;
+	if (o->detached == ORACLE_STOPPED && !w->returned)
+		return w->job.alive & PROCESSES_DETACHED;
 	if (!w->relies || w->returned || (o->undisturbed && !covers_all(w)))
 		return 0;
 	if (covers_all(w) || (o->reasons & SPARING_REASONS) == 0)
@@ -64,44 +64,39 @@ guarded(const struct oracle *o, const struct world *w)
 	return w->job.alive & PROCESSES_WORK;
 }
 
-/* design.md: processes in doubt */
+/* design.md: detached processes */
 static bool
-is_in_doubt(const struct oracle *o, const struct world *w)
+has_detached(const struct oracle *o, const struct world *w)
 {
 	unsigned untouched =
 	    w->job.alive & ~(w->job.got_term | w->job.got_kill);
 
-	if ((untouched & PROCESSES_DOUBTFUL) == 0 || !w->relies ||
+	if ((untouched & PROCESSES_DETACHED) == 0 || !w->relies ||
 	    w->returned || covers_all(w))
 		return false;
-	if (o->doubt == ORACLE_SPARED)
+	if (o->detached == ORACLE_SPARED)
 		return true;
-	return o->undisturbed ? w->traits->timed
+	return o->undisturbed ? w->job.wstatus == STATUS_TIMEOUT << 8
 			      : (o->reasons & SPARING_REASONS) != 0;
 }
 
 static bool
-is_kept_in_doubt(const struct oracle *o, const struct world *w)
+is_lingering(const struct oracle *o, const struct world *w)
 {
-	return is_in_doubt(o, w) && w->policy->locked && !o->gone;
+	return has_detached(o, w) && w->policy->locked && !o->gone;
 }
 
 static bool
 needs_lock(const struct oracle *o, const struct world *w)
 {
-	return guarded(o, w) != 0 || is_kept_in_doubt(o, w);
+	return guarded(o, w) != 0 || is_lingering(o, w);
 }
 
-/* When a process in doubt is to be stopped, once the work has ended. */
+/* When a detached process is to be stopped, once the work has ended. */
 static int64_t
-doubt_ends_at(const struct oracle *o, const struct world *w)
+lingering_ends_at(const struct oracle *o, const struct world *w)
 {
-	bool ends_with_call =
-	    w->policy->init ||
-	    (w->policy->foreground && w->keeper == WORLD_KEEPER_PREEMPTED &&
-		o->reasons != 0);
-
-	return o->reset || ends_with_call ? w->now : DEADLINE_NEVER;
+	return o->reset || w->policy->init ? w->now : DEADLINE_NEVER;
 }
 
 static void
@@ -124,7 +119,7 @@ expect_loss(struct oracle *o, const struct world *w, bool gone)
 	/* From KILL on, it is for the release to find the loss. */
 	o->lost |= w->job.got_kill == 0 && world_keeper_works(w);
 	o->gone |= gone;
-	if (!o->gone)
+	if (!o->gone || (!gone && !world_keeper_works(w)))
 		expect_stop(
 		    o, ORACLE_LOSS, w->now, w->now + w->policy->stop_timeout);
 	else if (!w->policy->warn_only)
@@ -145,6 +140,19 @@ expect_shutdown(struct oracle *o, const struct world *w)
 		expect_stop(o, ORACLE_SHUTDOWN, w->now, kill_at);
 }
 
+int64_t
+oracle_next_at(const struct oracle *o, const struct world *w)
+{
+	const int64_t times[] = { w->lease.term_at, o->shutdown_at,
+		w->began + w->policy->max_runtime };
+	int64_t at = DEADLINE_NEVER;
+
+	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
+		if (times[i] > w->now && !world_keeper_works(w))
+			at = deadline_min(at, times[i]);
+	return at;
+}
+
 void
 oracle_note_time(struct oracle *o, const struct world *w)
 {
@@ -155,7 +163,7 @@ oracle_note_time(struct oracle *o, const struct world *w)
 	if (w->now >= w->lease.term_at)
 		expect_loss(o, w, true);
 	if (limit > 0 && w->relies && w->now >= w->began + limit &&
-	    !was_signalled(w) && o->doubt == ORACLE_UNDECIDED &&
+	    !was_signalled(w) && o->detached == ORACLE_UNDECIDED &&
 	    (o->interrupted_at >= w->now || o->delayed))
 		expect_stop(o, ORACLE_TIMEOUT, w->now,
 		    w->now + w->policy->stop_timeout);
@@ -231,12 +239,20 @@ is_at_risk(const struct oracle *o, const struct world *w)
 	return o->gone || w->now >= w->lease.term_at;
 }
 
+/* With --on-lost warn, nobody supervises a script after a loss. */
+static bool
+is_abandoned(const struct oracle *o, const struct world *w)
+{
+	return w->policy->warn_only && !w->policy->foreground &&
+	       is_at_risk(o, w);
+}
+
 void
 oracle_check_actions(struct oracle *o, const struct world *w,
     const struct plan_actions *a, enum plan_renewal renew)
 {
 	o->reports |=
-	    a->todo & (PLAN_RECORD_LOSS | LOSS_MESSAGES | DOUBT_MESSAGES);
+	    a->todo & (PLAN_RECORD_LOSS | LOSS_MESSAGES | DETACHED_MESSAGES);
 	if (renew == PLAN_RENEW_HOLD && a->renew == PLAN_RENEW_OFF)
 		oracle_require(o, !needs_lock(o, w) || o->gone,
 		    "the renewal is not cancelled under a job");
@@ -247,18 +263,54 @@ oracle_check_actions(struct oracle *o, const struct world *w,
 
 /* A process that was spared gets a stop of its own, with the whole grace. */
 static void
-check_end_of_doubt(struct oracle *o, const struct world *w, int number)
+check_end_of_lingering(struct oracle *o, const struct world *w, int number)
 {
-	oracle_require(o, !o->gone || (o->keeper_hangs && o->reset),
-	    "a loss leaves a process in doubt running");
-	oracle_require(o, w->now >= doubt_ends_at(o, w),
-	    "a process in doubt gets no signal");
+	oracle_require(o, !o->gone, "a loss leaves a detached process running");
+	oracle_require(o, w->now >= lingering_ends_at(o, w),
+	    "a detached process gets no signal");
 	oracle_require(o, number == SIGTERM && guarded(o, w) == 0,
-	    "a process in doubt gets TERM first, after the work");
-	o->doubt = ORACLE_STOPPED;
+	    "a detached process gets TERM first, after the work");
+	o->detached = ORACLE_STOPPED;
 	o->term_at = w->now;
 	o->kill_at = w->now + w->policy->stop_timeout;
 	oracle_note_time(o, w);
+}
+
+/* design.md: a hung keeper */
+static bool
+is_lease_ending(const struct world *w)
+{
+	return !w->policy->warn_only && w->now >= w->lease.kill_at;
+}
+
+/* The front sends no TERM, so a grace begins when TERM has become due. */
+static bool
+is_kill_due(const struct oracle *o, const struct world *w)
+{
+	int64_t term_at = o->interrupted_at, limit = w->policy->max_runtime;
+
+	if (limit > 0 && (!o->undisturbed || covers_all(w) || !w->relies))
+		term_at = deadline_min(term_at, w->began + limit);
+	if (w->policy->init && has_detached(o, w))
+		term_at = deadline_min(term_at, o->blocked_at);
+	return w->now >= o->kill_at || is_lease_ending(w) ||
+	       w->now - w->policy->stop_timeout >= term_at ||
+	       w->now - w->policy->shutdown_grace >= o->shutdown_at;
+}
+
+static void
+check_backstop_signal(
+    struct oracle *o, const struct world *w, int number, unsigned set)
+{
+	bool unreplaced = !w->policy->foreground && is_at_risk(o, w);
+
+	if ((set & w->job.alive) == 0)
+		return;
+	oracle_require(o, number == SIGKILL, "the front sends only KILL");
+	oracle_require(o, is_kill_due(o, w) || unreplaced,
+	    "the front sends no KILL before it is due");
+	o->cut_short |= guarded(o, w) != 0 && !was_signalled(w) &&
+			o->interrupted_at == DEADLINE_NEVER;
 }
 
 void
@@ -269,37 +321,44 @@ oracle_check_signal(
 	bool takeover = w->keeper == WORLD_KEEPER_GONE && is_at_risk(o, w) &&
 			!w->policy->warn_only;
 	bool reaches_nobody =
-	    o->doubt == ORACLE_SPARED && (set & w->job.alive) == 0;
-	bool is_spared =
-	    o->doubt == ORACLE_SPARED ||
-	    (w->keeper == WORLD_KEEPER_PREEMPTED && is_in_doubt(o, w) &&
-		guarded(o, w) == 0 && !o->gone);
-	bool ends_doubt = is_spared && (set & PROCESSES_DOUBTFUL) != 0 &&
-			  w->keeper != WORLD_KEEPER_GONE;
+	    o->detached == ORACLE_SPARED && (set & w->job.alive) == 0;
+	bool is_spared = o->detached == ORACLE_SPARED;
+	bool ends_lingering = is_spared && (set & PROCESSES_DETACHED) != 0 &&
+			      w->keeper != WORLD_KEEPER_GONE;
 
 	oracle_require(o, w->relies, "only a job that has the lock is stopped");
-	o->lost |= o->keeper_hangs && o->reasons == ORACLE_LOSS;
-	if (ends_doubt)
-		check_end_of_doubt(o, w, number);
-	else if ((w->job.alive & ~set & PROCESSES_DOUBTFUL) != 0)
-		o->doubt = ORACLE_SPARED;
+	if (o->overdue && w->keeper == WORLD_KEEPER_GONE) {
+		check_backstop_signal(o, w, number, set);
+		return;
+	}
+	if (ends_lingering)
+		check_end_of_lingering(o, w, number);
+	else if ((w->job.alive & ~set & PROCESSES_DETACHED) != 0)
+		o->detached = ORACLE_SPARED;
 	if (number == SIGTERM) {
-		oracle_require(o, w->now >= o->term_at || reaches_nobody,
+		oracle_require(o,
+		    w->now >= o->term_at || reaches_nobody ||
+			(w->returned && o->was_slow),
 		    "no TERM before it is due");
 		oracle_require(o,
-		    w->job.got_term == 0 || ends_doubt ||
+		    w->job.got_term == 0 || ends_lingering ||
 			o->takeover_status != 0,
 		    "a keeper sends TERM once");
+		if (w->now > o->term_at)
+			o->term_delay = w->now - o->term_at;
 	} else {
-		oracle_require(o, w->now >= o->kill_at || takeover,
+		/* Its predecessor may have begun to stop a detached process. */
+		bool resumes = o->overdue && o->detached == ORACLE_STOPPED;
+
+		oracle_require(o, w->now >= o->kill_at || takeover || resumes,
 		    "no KILL before it is due");
 	}
 	if (!takeover && !covers_all(w) && (o->reasons & ~SPARING_REASONS) == 0)
 		oracle_require(o, (set & PROCESSES_DAEMON) == 0,
 		    "a daemon survives an interruption");
-	if (!takeover && is_in_doubt(o, w) && o->doubt == ORACLE_UNDECIDED)
+	if (!takeover && has_detached(o, w) && o->detached == ORACLE_UNDECIDED)
 		oracle_require(o, (o->reasons & ~SPARING_REASONS) != 0,
-		    "a process in doubt survives an interruption");
+		    "a detached process survives an interruption");
 }
 
 void
@@ -314,32 +373,32 @@ oracle_check_forwarding(struct oracle *o, const struct world *w, unsigned set)
 	    "a signal reaches the command, or else what is awaited");
 }
 
-/* design.md: a stopped keeper */
+/* design.md: a stopped keeper, a hung keeper */
 void
 oracle_check_keeper_kill(struct oracle *o, const struct world *w)
 {
-	bool late = is_at_risk(o, w) && (o->delayed || !world_keeper_works(w) ||
-					    w->job.got_kill != 0);
+	bool has_ended = w->job.wstatus != -1 || w->returned ||
+			 is_abandoned(o, w) ||
+			 (!w->relies && !w->offered && !w->in_exec);
+	bool has_hung = has_ended && w->now - BLOCKED_TIME >= o->blocked_at;
 
-	oracle_require(o,
-	    w->keeper_stops > 1 || (late && !w->relies) ||
-		(o->delayed && (!needs_lock(o, w) || o->gone)),
-	    "a keeper is killed under a job only if it stops twice");
-}
-
-/* design.md: a hung keeper */
-void
-oracle_check_preemption(struct oracle *o, const struct world *w)
-{
-	oracle_require(o, o->delayed || w->in_exec || is_at_risk(o, w),
-	    "a keeper that works is not preempted");
-	o->delayed = true;
-	if (w->keeper != WORLD_KEEPER_GONE || !w->policy->foreground)
+	if (w->keeper_stops > 1) {
+		oracle_note_keeper_death(o, w, STATUS_LOST);
 		return;
-	/* The keeper has just died, and the command with it. */
-	oracle_note_main_end(o, w);
-	o->reasons &= ~(unsigned)ORACLE_KEEPER;
-	o->takeover_certain = false;
+	}
+	if (world_keeper_is_blocked(w))
+		oracle_require(o, is_kill_due(o, w) || has_hung,
+		    "a blocked keeper is killed only for KILL, or after the "
+		    "job");
+	else
+		oracle_require(o, is_lease_ending(w),
+		    "a slow keeper is killed only when the lease ends");
+	o->overdue = o->delayed = true;
+	o->cut_short |= (w->job.alive & PROCESSES_MAIN) != 0 || w->in_exec;
+	if (!w->policy->foreground) { /* it may be replaced, like a dead one */
+		o->takeover_status = STATUS_LOST;
+		o->over_since = DEADLINE_NEVER;
+	}
 }
 
 static int
@@ -347,7 +406,8 @@ own_status(const struct oracle *o, const struct world *w)
 {
 	int wstatus = w->job.wstatus;
 
-	if (wstatus == 0 && w->output_lost && (o->release_sent || w->returns_early))
+	if (wstatus == 0 && w->output_lost &&
+	    (o->release_sent || w->returns_early))
 		return STATUS_OS;
 	if (wstatus == -1)
 		return -1;
@@ -359,9 +419,20 @@ own_status(const struct oracle *o, const struct world *w)
 static int
 job_status(const struct oracle *o, const struct world *w)
 {
-	bool timed_out = (o->reasons & ORACLE_TIMEOUT) && was_signalled(w);
+	bool timed_out =
+	    (o->reasons & ORACLE_TIMEOUT) && (was_signalled(w) || o->overdue);
 
 	return timed_out ? STATUS_TIMEOUT : own_status(o, w);
+}
+
+/* Whether the front has cause to blame a keeper that was late. */
+static bool
+may_blame_keeper(const struct oracle *o, const struct world *w)
+{
+	if (o->cut_short && o->reasons != ORACLE_TIMEOUT)
+		return true;
+	/* Such a keeper may not have read that the script has its token. */
+	return o->overdue && !w->policy->foreground && is_kill_due(o, w);
 }
 
 static bool
@@ -371,11 +442,16 @@ is_right_status(const struct oracle *o, const struct world *w, int status)
 	    (w->policy->foreground || is_at_risk(o, w)))
 		return true;
 	if (status == STATUS_LOST)
-		return o->maybe_lost;
+		return o->maybe_lost || may_blame_keeper(o, w);
+	if (o->cut_short &&
+	    (o->reasons & (ORACLE_TIMEOUT | ORACLE_SHUTDOWN)) == 0)
+		return false;
 	if (o->lost || o->takeover_certain)
 		return false;
-	/* A late keeper may notice these before the time limit. */
-	if (o->delayed && (o->reasons & (ORACLE_INTERRUPT | ORACLE_SHUTDOWN)) &&
+	/* A late netflock may notice these before the time limit. */
+	if (o->delayed &&
+	    ((o->reasons & (ORACLE_INTERRUPT | ORACLE_SHUTDOWN)) ||
+		(w->job.got_term == 0 && o->overdue && !o->cut_short)) &&
 	    status == own_status(o, w))
 		return true;
 	return status == job_status(o, w);
@@ -390,8 +466,8 @@ oracle_check_release(
 	    "a success is recorded as one, and nothing else");
 	oracle_require(o, guarded(o, w) == 0 || !w->policy->locked,
 	    "nothing is released under a job");
-	oracle_require(o, !is_kept_in_doubt(o, w),
-	    "nothing is released under a process in doubt");
+	oracle_require(o, !is_lingering(o, w),
+	    "nothing is released under a detached process");
 	if (w->relies && w->policy->foreground && w->job.wstatus != -1)
 		oracle_require(o, is_right_status(o, w, v.run_status),
 		    "the server records what has happened");
@@ -407,7 +483,7 @@ oracle_check_exit(
 	if (w->keeper == WORLD_KEEPER_RUNS)
 		oracle_require(o,
 		    w->returns_early && !w->policy->init && guarded(o, w) == 0,
-		    "a call leaves its keeper only a process in doubt");
+		    "a call leaves its keeper only a detached process");
 	if (status == STATUS_OK && !w->returned && !w->returns_early)
 		oracle_require(o, o->release_sent || o->hung,
 		    "a success releases the lock");
@@ -415,10 +491,12 @@ oracle_check_exit(
 		return; /* there is no run that a status could describe */
 	if (w->start_status != 0)
 		right = status == w->start_status;
+	else if (!w->relies &&
+		 (o->takeover_status == STATUS_LOST || o->overdue))
+		right = status == STATUS_UNAVAILABLE;
 	else if (!w->relies)
-		right = status == (o->takeover_status == STATUS_LOST
-					  ? STATUS_UNAVAILABLE
-					  : STATUS_INTERNAL);
+		right = status == STATUS_INTERNAL ||
+			(o->reset && status == STATUS_UNAVAILABLE);
 	else if (!w->policy->losable &&
 		 (o->lost || (o->keeper_hangs && o->reset)) &&
 		 !o->takeover_certain && w->job.wstatus == SIGTERM)
@@ -428,23 +506,17 @@ oracle_check_exit(
 			(right && o->takeover_status != 0);
 	oracle_require(o, right, "the exit status tells what has happened");
 	oracle_require(o,
-	    (v.outcome == PLAN_TIMED_OUT) == (status == STATUS_TIMEOUT),
+	    (v.outcome == PLAN_TIMED_OUT) == (status == STATUS_TIMEOUT) ||
+		status == own_status(o, w),
 	    "a timeout is reported as one");
-	if (status == STATUS_LOST && o->takeover_status == 0)
+	if (status == STATUS_LOST && o->takeover_status == 0 && !o->cut_short)
 		oracle_require(o,
 		    v.outcome == PLAN_LOST_LOCK &&
 			(o->reports & PLAN_RECORD_LOSS) &&
 			((o->reports & (LOSS_MESSAGES | PLAN_SAY_ABANDONED)) ||
-			    o->doubt == ORACLE_STOPPED || w->job.got_kill != 0),
+			    o->detached == ORACLE_STOPPED ||
+			    w->job.got_kill != 0 || o->overdue),
 		    "a loss is reported as one");
-}
-
-/* With --on-lost warn, nobody supervises a script after a loss. */
-static bool
-is_abandoned(const struct oracle *o, const struct world *w)
-{
-	return w->policy->warn_only && !w->policy->foreground &&
-	       is_at_risk(o, w);
 }
 
 static void
@@ -468,7 +540,7 @@ check_stopping(struct oracle *o, const struct world *w, int64_t until)
 		oracle_require(o, until <= w->lease.term_at,
 		    "the keeper wakes up before the lease ends");
 	if (w->policy->max_runtime > 0 && o->reasons == 0 &&
-	    o->doubt != ORACLE_STOPPED)
+	    o->detached != ORACLE_STOPPED)
 		oracle_require(o, until <= w->began + w->policy->max_runtime,
 		    "the keeper wakes up for --max-runtime");
 	if (w->now < o->shutdown_at && !w->returns_early)
@@ -481,21 +553,22 @@ static void
 check_holding(struct oracle *o, const struct world *w, int64_t until)
 {
 	const struct deadline_terms *t = &w->policy->terms;
-	bool lingers = is_in_doubt(o, w) && until > o->return_at;
+	bool lingers = has_detached(o, w) && until > o->return_at;
 
 	/* design.md: what cannot be killed keeps the lock */
 	if (server_excludes(&w->server) && !o->outage &&
-	    !(w->policy->warn_only && o->gone))
+	    !(w->policy->warn_only && o->gone) &&
+	    !(o->was_slow && w->job.got_kill != 0))
 		oracle_require(o, until < w->server.expires,
 		    "the lease does not expire under a job");
 	if (o->gone || (w->job.got_kill != 0 && !lingers) ||
-	    w->keeper != WORLD_KEEPER_RUNS)
+	    !world_keeper_works(w))
 		return;
 	oracle_require(o,
 	    until <= w->server.expires - t->ttl + t->renew ||
 		(o->delayed && until <= w->began + REACTION_TIME),
 	    "the lease is renewed at every interval");
-	if (!w->in_exec && until > w->began + REACTION_TIME)
+	if (until > w->began + REACTION_TIME)
 		oracle_require(o,
 		    w->server.lock == SERVER_HELD ||
 			(w->server.lock == SERVER_RESET &&
@@ -503,57 +576,48 @@ check_holding(struct oracle *o, const struct world *w, int64_t until)
 		    "a reset or a loss is noticed");
 }
 
-/* Whether the job has ended, and netflock can know that. */
+/*
+ * Whether the job has ended, and the front can know that.  It cannot tell a
+ * daemon from a step, and only a new keeper finds a script's orphans.
+ */
 static bool
 is_over(const struct oracle *o, const struct world *w)
 {
-	unsigned signalled = w->job.got_term | w->job.got_kill;
+	bool normal = o->undisturbed && o->reasons == 0 && !covers_all(w) &&
+		      w->job.wstatus != STATUS_TIMEOUT << 8;
+	bool empty = w->job.wstatus != -1 && w->job.alive == 0 &&
+		     (w->policy->foreground || !o->overdue);
 
-	return w->job.wstatus != -1 && !needs_lock(o, w) &&
-	       (w->job.alive & signalled) == 0 && !w->renewal_hangs &&
-	       !w->returned;
+	return (normal || empty) && !w->renewal_hangs && !w->returned;
 }
 
 /* design.md: a hung keeper */
 static void
 check_deadlines_of_hang(struct oracle *o, const struct world *w, int64_t until)
 {
+	const struct deadline_terms *t = &w->policy->terms;
 	unsigned running =
 	    w->in_exec ? PROCESSES_MAIN : guarded(o, w) & ~w->job.got_kill;
-	bool urgent = (o->reasons & SPARING_REASONS) == 0 &&
-		      o->doubt != ORACLE_STOPPED &&
-		      o->shutdown_at == DEADLINE_NEVER;
-	int64_t late = until - (urgent ? HANG_DELAY : HANG_DELAY_AT_END);
-	const struct deadline_terms *t = &w->policy->terms;
-	int64_t renewed_by = w->server.expires - t->ttl + t->renew + HANG_DELAY;
+	/* The front needs two looks, and a moment for the keeper to die. */
+	int64_t delay =
+	    o->interrupted_at != DEADLINE_NEVER ? HANG_DELAY_AT_END : t->slack;
 
-	/* Netflock may have seen the interruption first, and wait for a trap.
-	 */
-	if ((o->reasons & ORACLE_INTERRUPT) && (o->reasons & ORACLE_TIMEOUT))
-		late -= w->policy->stop_timeout;
-	/* It may have seen the loss first, whose grace can be the longer one.
-	 */
+	if (!o->gone || !o->overdue)
+		delay += o->term_delay;
+	/* It may have seen the loss first, whose grace can be the longer. */
 	if (o->gone && t->kill_after > w->policy->stop_timeout)
-		late -= t->kill_after - w->policy->stop_timeout;
-	o->hang_idle_since = is_over(o, w)
-				 ? deadline_min(o->hang_idle_since, w->now)
-				 : DEADLINE_NEVER;
-	oracle_require(o, until - HANG_DELAY_AT_END <= o->hang_idle_since,
+		delay += t->kill_after - w->policy->stop_timeout;
+	o->over_since = is_over(o, w) ? deadline_min(o->over_since, w->now)
+				      : DEADLINE_NEVER;
+	oracle_require(o, until - HANG_DELAY_AT_END <= o->over_since,
 	    "netflock ends although its keeper hangs");
-	if (running == 0 || is_abandoned(o, w))
-		return;
-	oracle_require(
-	    o, late <= o->kill_at, "KILL is sent although the keeper hangs");
-	oracle_require(o,
-	    late <= o->term_at || (running & ~w->job.got_term) == 0,
-	    "TERM is sent although the keeper hangs");
-	if (!w->server.down && !w->renewal_hangs && !o->gone &&
-	    o->reasons == 0 && w->now <= renewed_by)
-		oracle_require(o, until <= renewed_by,
-		    "the lease is renewed although the keeper hangs");
+	if (running != 0 && !is_abandoned(o, w) &&
+	    (!world_keeper_works(w) || (o->gone && o->overdue)))
+		oracle_require(o, until - delay <= o->kill_at,
+		    "KILL is sent although the keeper hangs");
 }
 
-/* Whether netflock has nothing left to wait for, except a process in doubt. */
+/* Whether netflock has nothing left to wait for, except a detached process. */
 static bool
 is_idle(const struct oracle *o, const struct world *w)
 {
@@ -563,7 +627,7 @@ is_idle(const struct oracle *o, const struct world *w)
 	       !w->offered && !w->returned && world_keeper_works(w);
 }
 
-/* A process in doubt first has the time to become a daemon. */
+/* A detached process first has time to exit. */
 static void
 check_lingering(struct oracle *o, const struct world *w, int64_t until)
 {
@@ -571,10 +635,10 @@ check_lingering(struct oracle *o, const struct world *w, int64_t until)
 	    deadline_min(o->return_at, w->now + INTERRUPT_DETACH_TIME);
 	if (until <= o->return_at || o->delayed)
 		return;
-	oracle_require(o, until <= doubt_ends_at(o, w),
-	    "a process in doubt is stopped when that is due");
+	oracle_require(o, until <= lingering_ends_at(o, w),
+	    "a detached process is stopped when that is due");
 	oracle_require(o, !w->policy->foreground || !w->front_alive,
-	    "the call does not wait for a process in doubt");
+	    "the call does not wait for a detached process");
 	oracle_require(o, (o->reports & PLAN_SAY_DETACHED) != 0,
 	    "a process that keeps the lock is named");
 	oracle_require(o, until <= w->lease.term_at,
@@ -597,8 +661,14 @@ oracle_check_sleep(struct oracle *o, const struct world *w, int64_t until)
 		o->keeper_hangs = o->delayed = true;
 	if (o->keeper_hangs && !w->returned) /* the lease still counts */
 		o->idle_since = DEADLINE_NEVER;
+	if (world_keeper_is_blocked(w))
+		o->blocked_at = deadline_min(o->blocked_at, w->now);
+	else if (w->keeper != WORLD_KEEPER_GONE)
+		o->blocked_at = DEADLINE_NEVER;
 	o->frozen |= w->keeper == WORLD_KEEPER_FROZEN;
-	if (o->keeper_hangs && o->takeover_status == 0 && !o->frozen)
+	o->was_slow |= w->keeper == WORLD_KEEPER_SLOW;
+	if (o->keeper_hangs && (o->takeover_status == 0 || o->overdue) &&
+	    !w->fork_failed && !o->frozen && !o->was_slow)
 		check_deadlines_of_hang(o, w, until);
 	o->hung = w->renewal_hangs || (o->hung && o->keeper_hangs) ||
 		  w->keeper == WORLD_KEEPER_FROZEN;
@@ -608,9 +678,9 @@ oracle_check_sleep(struct oracle *o, const struct world *w, int64_t until)
 	check_stopping(o, w, until);
 	if (reachable && (needs_lock(o, w) || w->offered || w->in_exec))
 		check_holding(o, w, until);
-	if (is_in_doubt(o, w) && world_keeper_works(w))
-		o->doubt = ORACLE_SPARED;
-	if (is_idle(o, w) && is_kept_in_doubt(o, w))
+	if (has_detached(o, w) && world_keeper_works(w))
+		o->detached = ORACLE_SPARED;
+	if (is_idle(o, w) && is_lingering(o, w))
 		check_lingering(o, w, until);
 	else if (is_idle(o, w))
 		o->idle_since = deadline_min(o->idle_since, w->now);
@@ -623,10 +693,12 @@ void
 oracle_check_end(struct oracle *o, const struct world *w)
 {
 	/* The front cannot name the process. */
-	unsigned report =
-	    o->takeover_status != 0 ? PLAN_RECORD_LOSS : PLAN_SAY_ABANDONED;
+	unsigned report = o->takeover_status != 0 || o->overdue
+			      ? PLAN_RECORD_LOSS
+			      : PLAN_SAY_ABANDONED;
 	/* No keeper could be started for it before the lease ran out. */
-	bool expires = o->doubt == ORACLE_SPARED && w->fork_failed && o->gone;
+	bool expires =
+	    o->detached == ORACLE_SPARED && w->fork_failed && o->gone;
 
 	/* Nobody watches a keeper whose call has returned. */
 	if (w->returns_early && o->takeover_status != 0 && guarded(o, w) == 0)
@@ -635,9 +707,9 @@ oracle_check_end(struct oracle *o, const struct world *w)
 		return;
 	oracle_require(o, (guarded(o, w) & ~w->job.got_kill) == 0,
 	    "no job is left without a supervisor");
-	if (is_in_doubt(o, w) && w->policy->locked)
+	if (has_detached(o, w) && w->policy->locked)
 		oracle_require(o, o->gone && (o->reports & report),
-		    "a process in doubt is left only after a loss, which is "
+		    "a detached process is left only after a loss, which is "
 		    "logged");
 	if (o->outage || !server_excludes(&w->server) || !w->policy->locked)
 		return;

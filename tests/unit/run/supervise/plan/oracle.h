@@ -23,8 +23,8 @@ enum oracle_reason {
 	ORACLE_SHUTDOWN = 1 << 5
 };
 
-/* What has become of the process in doubt. */
-enum oracle_doubt {
+/* What has become of the detached process. */
+enum oracle_fate {
 	ORACLE_UNDECIDED, /* a loss or a time limit stops it with the job */
 	ORACLE_SPARED,
 	ORACLE_STOPPED /* it was spared at first */
@@ -34,11 +34,13 @@ struct oracle {
 	const char *broken;	  /* the first rule that was broken; or NULL */
 	int64_t term_at, kill_at; /* when these signals are due */
 	int64_t interrupted_at;
-	int64_t shutdown_at;	 /* the job may run until then */
-	int64_t idle_since;	 /* nothing needs the lock any more */
-	int64_t hang_idle_since; /* the same, while the keeper hangs */
-	int64_t return_at; /* the call waits no longer for a process in doubt */
-	enum oracle_doubt doubt;
+	int64_t shutdown_at; /* the job may run until then */
+	int64_t idle_since;  /* nothing needs the lock any more */
+	int64_t over_since;  /* the same, while the keeper hangs */
+	int64_t term_delay;  /* a late TERM still has its whole grace */
+	int64_t blocked_at;  /* since when the keeper is blocked */
+	int64_t return_at; /* the call waits no longer for a detached process */
+	enum oracle_fate detached;
 	unsigned reasons;
 	unsigned reports;      /* the actions by which the user was informed */
 	int takeover_status;   /* for the keeper's failure; or 0 */
@@ -49,17 +51,20 @@ struct oracle {
 	bool gone;	       /* it knows that others may have the lock */
 	bool delayed;	       /* time has passed without a working keeper */
 	bool keeper_hangs;     /* ... which excuses only a short delay */
-	bool frozen; /* it was, in its sleep, so only the lease sets a deadline
-		      */
-	bool outage; /* time has passed while no renewal could succeed */
-	bool hung;   /* the renewal, throughout the last sleep */
-	bool reset;  /* netflock knows of one that excludes others */
+	bool frozen, was_slow; /* then only the lease sets a deadline */
+	bool overdue;	/* the front has killed a keeper for being late */
+	bool cut_short; /* ... and a job that nothing else had ended */
+	bool outage;	/* time has passed while no renewal could succeed */
+	bool hung;	/* the renewal, throughout the last sleep */
+	bool reset;	/* netflock knows of one that excludes others */
 	bool release_sent;
 };
 
 struct oracle oracle_new(void);
 void oracle_require(struct oracle *o, bool holds, const char *rule);
 
+/* When a stop becomes due of which the keeper can take no notice. */
+int64_t oracle_next_at(const struct oracle *o, const struct world *w);
 /* The clock has advanced, or the job has begun to rely on the lock. */
 void oracle_note_time(struct oracle *o, const struct world *w);
 /* The main process has ended, and netflock has not caused that. */
@@ -83,8 +88,8 @@ void oracle_check_signal(
 /* A signal for netflock is forwarded to SET, which may be empty. */
 void oracle_check_forwarding(
     struct oracle *o, const struct world *w, unsigned set);
+/* The front kills the keeper. */
 void oracle_check_keeper_kill(struct oracle *o, const struct world *w);
-void oracle_check_preemption(struct oracle *o, const struct world *w);
 /* The release has the server record V. */
 void oracle_check_release(
     struct oracle *o, const struct world *w, struct plan_verdict v);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The simulated processes of a job: its main process, a worker, a daemon, and
- * in some jobs one that is in doubt.  A set of them is a bit mask.
+ * in some jobs one that has detached.  A set of them is a bit mask.
  */
 #ifndef SIMULATED_PROCESSES_H
 #define SIMULATED_PROCESSES_H
@@ -12,9 +12,9 @@ enum {
 	PROCESSES_MAIN = 1,
 	PROCESSES_WORKER = 2,
 	PROCESSES_DAEMON = 4,
-	PROCESSES_DOUBTFUL = 8,
+	PROCESSES_DETACHED = 8,
 	PROCESSES_WORK = PROCESSES_MAIN | PROCESSES_WORKER,
-	PROCESSES_ALL = PROCESSES_WORK | PROCESSES_DAEMON | PROCESSES_DOUBTFUL
+	PROCESSES_ALL = PROCESSES_WORK | PROCESSES_DAEMON | PROCESSES_DETACHED
 };
 
 /* A process that is in none of these sets dies of TERM. */
@@ -23,8 +23,8 @@ struct processes_traits {
 	unsigned need_kill;
 	unsigned denied; /* unkillable: they belong to another user */
 	unsigned stuck;	 /* unkillable: they hang in the kernel */
-	bool detached;	 /* the job has a process in doubt ... */
-	bool timed;	 /* ... which has outlived a timeout(1) in the job */
+	bool detached;	 /* the job has a detached process ... */
+	bool timed;	 /* ... which outlives a timeout(1) if the job fails */
 };
 
 struct processes {

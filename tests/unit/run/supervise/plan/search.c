@@ -82,7 +82,8 @@ play_to_the_end(struct search *search, struct simulation s)
 		    &s.oracle, sleeps < SLEEPS_MAX, "every run ends");
 		if (s.world.now >= end) {
 			s.world.exec_hangs = false;
-			if (s.world.keeper == WORLD_KEEPER_FROZEN)
+			if (s.world.keeper == WORLD_KEEPER_FROZEN ||
+			    s.world.keeper == WORLD_KEEPER_SLOW)
 				s.world.keeper = WORLD_KEEPER_RUNS;
 			move_play(&s, MOVE_ALL_EXIT);
 		}
@@ -128,14 +129,15 @@ start_job(struct search *search, struct simulation *s)
 	if (move_is_possible(s, MOVE_TOKEN_IS_TOLD))
 		extend(search, s, MOVE_TOKEN_IS_TOLD);
 	extend(search, s, MOVE_TIME_PASSES);
+	extend(search, s, MOVE_KEEPER_TURN);
 	extend(search, s, MOVE_KEEPER_TURN); /* the renewal begins */
 }
 
 static void
-raise_doubt(struct search *search, struct simulation *s)
+end_main(struct search *search, struct simulation *s)
 {
 	extend(search, s,
-	    s->world.traits->timed ? MOVE_MAIN_EXITS : MOVE_MAIN_IS_KILLED);
+	    s->world.traits->timed ? MOVE_MAIN_FAILS : MOVE_MAIN_IS_KILLED);
 	extend(search, s, MOVE_TIME_PASSES);
 }
 
@@ -157,7 +159,7 @@ search_all(const struct simulation *start, int moves, int depth)
 	start_job(&search, &s);
 	explore(&search, &s, depth);
 	if (s.world.traits->detached) {
-		raise_doubt(&search, &s);
+		end_main(&search, &s);
 		explore(&search, &s, depth);
 		extend(&search, &s, MOVE_SECOND_PASSES);
 		explore(&search, &s, depth);
@@ -190,7 +192,7 @@ search_sample(const struct simulation *start, int count)
 		if (i % 2 == 0)
 			start_job(&search, &s);
 		if (i % 4 == 0 && s.world.traits->detached)
-			raise_doubt(&search, &s);
+			end_main(&search, &s);
 		while (search.length < SEQUENCE_MAX && goes_on(&s)) {
 			enum move move = draw_move(&seed);
 

@@ -13,7 +13,7 @@
 
 /*
  * Play every order of up to DEPTH of the first MOVES moves, from START and
- * again with a running job.  If it has a process in doubt, also just after the
+ * again with a running job.  If it has a detached process, also just after the
  * end of its main process, and a second later.
  */
 long search_all(const struct simulation *start, int moves, int depth);

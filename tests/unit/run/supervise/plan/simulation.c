@@ -28,7 +28,6 @@ simulation_hang_keeper(struct simulation *s)
 {
 	s->world.keeper = WORLD_KEEPER_HANGS;
 	s->keeper_due = s->world.now;
-
 	s->busy = true;
 }
 
@@ -46,8 +45,7 @@ can_act(const struct simulation *s, const struct simulation_loop *l)
 {
 	const struct world *w = &s->world;
 
-	return l == &s->front ? w->front_alive
-			      : w->keeper == WORLD_KEEPER_RUNS && !w->in_exec;
+	return l == &s->front ? w->front_alive : world_keeper_works(w);
 }
 
 static void
@@ -55,39 +53,29 @@ end_keeper(struct simulation *s)
 {
 	struct world *w = &s->world;
 
+	w->keeper_cannot_die &= world_keeper_is_blocked(w);
 	w->keeper = WORLD_KEEPER_GONE;
 	w->in_exec = false;
+	s->actions_left = 0;
+	s->unread = (struct renewer_news){ .kind = PLAN_ON_TIME };
 	take_pending(s, PLAN_ON_KEEPER_STOPPED);
+	if (w->keeper_cannot_die)
+		return;
 	simulation_post(s, PLAN_ON_KEEPER_EXITING);
 	simulation_post(s, PLAN_ON_KEEPER_GONE);
 }
 
 void
-simulation_kill_keeper(struct simulation *s, int status)
+simulation_kill_keeper(struct simulation *s)
 {
 	struct world *w = &s->world;
 
-	oracle_note_keeper_death(&s->oracle, w, status);
 	end_keeper(s);
-	if (w->policy->foreground) /* PR_SET_PDEATHSIG */
+	/* PR_SET_PDEATHSIG */
+	if (w->policy->foreground && !w->keeper_cannot_die)
 		processes_end(&w->job,
 		    PROCESSES_MAIN & ~(w->traits->denied | w->traits->stuck),
 		    SIGKILL);
-}
-
-static void
-preempt_keeper(struct simulation *s)
-{
-	struct world *w = &s->world;
-
-	oracle_check_preemption(&s->oracle, w);
-	if (w->in_exec)
-		processes_start(&w->job, w->traits);
-	w->keeper = WORLD_KEEPER_HANGS;
-	s->keeper.renewer.running = false;
-	w->in_exec = false;
-	s->actions_left = 0;
-	s->main_exited = w->job.wstatus != -1;
 }
 
 static unsigned
@@ -98,13 +86,20 @@ targets(const struct simulation_loop *l)
 
 	if (!l->plan.sparing)
 		return PROCESSES_ALL;
-	return l->plan.stops_detached ? work | PROCESSES_DOUBTFUL : work;
+	return l->plan.stops_detached ? work | PROCESSES_DETACHED : work;
 }
 
 static bool
 only_keeps_lock(const struct processes *job, unsigned set)
 {
-	return (job->alive & ~set & PROCESSES_DOUBTFUL) != 0;
+	return (job->alive & ~set & PROCESSES_DETACHED) != 0;
+}
+
+static struct interrupt_facts
+end_facts(const struct simulation *s)
+{
+	return (struct interrupt_facts){ .wstatus = s->world.job.wstatus,
+		.received = s->received ? SIGNAL_BIT(SIGTERM) : 0 };
 }
 
 static struct plan_event
@@ -122,12 +117,8 @@ reap_job(const struct simulation *s, const struct simulation_loop *l)
 		.empty = job->wstatus != -1 && rest == 0,
 		.detached = only_keeps_lock(job, targets(l)),
 		.cleaning = (job->alive & PROCESSES_WORKER) && s->received,
-		.synced = l == &s->front
-			      ? l->plan.stage == PLAN_SYNCING || s->main_exited
-			      : s->synced,
-		.end = { .wstatus = job->wstatus,
-		    .timed = s->world.traits->timed,
-		    .received = s->received ? SIGNAL_BIT(SIGTERM) : 0 } };
+		.synced = s->synced,
+		.end = end_facts(s) };
 }
 
 static struct plan_event
@@ -150,8 +141,7 @@ send_release(struct simulation *s, const struct simulation_loop *l)
 {
 	struct plan_event e = { .kind = PLAN_ON_RELEASED };
 
-	oracle_require(&s->oracle,
-	    !l->renewer.running || l->renewer.mode == PLAN_RENEW_DEPUTY,
+	oracle_require(&s->oracle, !l->renewer.running,
 	    "the release waits for the renewal thread");
 	oracle_check_release(&s->oracle, &s->world, plan_verdict(&l->plan));
 	e.lock = renewer_translate(server_release(&s->world.server));
@@ -168,6 +158,7 @@ fork_keeper(struct simulation *s)
 	s->world.keeper = WORLD_KEEPER_RUNS;
 	s->world.keeper_stops = 0;
 	s->keeper_due = s->world.now;
+	s->blocked_at = 0;
 	s->keeper = (struct simulation_loop){ .plan = s->keeper.plan };
 	simulation_post(s, PLAN_ON_STARTED);
 	return (struct plan_event){ .kind = PLAN_ON_KEEPER_FORKED };
@@ -211,13 +202,11 @@ carry_out(struct simulation *s, const struct simulation_loop *l, unsigned todo)
 		oracle_check_signal(&s->oracle, w, SIGTERM, targets(l));
 		processes_terminate(&w->job, w->traits, targets(l));
 	}
-	if (todo & PLAN_PREEMPT_KEEPER)
-		preempt_keeper(s);
 	if ((todo & PLAN_CONTINUE_KEEPER) && w->keeper == WORLD_KEEPER_STOPPED)
 		w->keeper = WORLD_KEEPER_RUNS;
 	if (todo & PLAN_KILL_KEEPER) {
 		oracle_check_keeper_kill(&s->oracle, w);
-		simulation_kill_keeper(s, STATUS_LOST);
+		simulation_kill_keeper(s);
 	}
 	if ((todo & PLAN_EXIT) && l == &s->keeper) {
 		end_keeper(s);
@@ -253,8 +242,29 @@ hangs_in(struct simulation *s, const struct plan_actions *a)
 }
 
 static void
-add_facts(const struct simulation *s, const struct simulation_loop *l,
-    struct plan_event *e)
+examine_keeper(struct simulation *s, struct plan_event *e)
+{
+	const struct world *w = &s->world;
+	const struct plan *front = &s->front.plan;
+	bool late =
+	    w->now >= s->keeper_due && w->now >= front->since + PLAN_PATIENCE;
+
+	if (!late || !world_keeper_is_blocked(w))
+		s->blocked_at = 0;
+	else if (s->blocked_at == 0)
+		s->blocked_at = w->now;
+	e->keeper = s->keeper.plan;
+	e->blocked_at = s->blocked_at;
+	if (e->blocked_at == 0 && !front->overdue)
+		return;
+	e->ended = w->job.wstatus != -1;
+	e->empty = e->ended && w->policy->foreground && w->job.alive == 0;
+	e->end = end_facts(s);
+}
+
+static void
+add_facts(
+    struct simulation *s, const struct simulation_loop *l, struct plan_event *e)
 {
 	const struct world *w = &s->world;
 
@@ -262,14 +272,9 @@ add_facts(const struct simulation *s, const struct simulation_loop *l,
 	if (e->kind == PLAN_ON_SIGNAL)
 		e->number = SIGUSR1;
 	e->executing = w->relies && w->policy->foreground;
-	e->renewing =
-	    l->renewer.running && l->renewer.mode != PLAN_RENEW_DEPUTY;
-	if (l != &s->front)
-		return;
-	e->keeper = s->keeper.plan;
-	e->keeper_due = s->keeper_due;
-	e->keeper_renews = s->keeper.renewer.running;
-	e->main_exited = s->main_exited;
+	e->renewing = l->renewer.running;
+	if (l->plan.stage >= PLAN_WATCHING)
+		examine_keeper(s, e);
 }
 
 static void
@@ -285,8 +290,6 @@ feed(struct simulation *s, struct simulation_loop *l, struct plan_event e)
 		add_facts(s, l, &e);
 		fed[e.kind] = true;
 		a = plan_step(&l->plan, &e, w->now);
-		if (l->plan.inherited)
-			s->world.keeper = WORLD_KEEPER_PREEMPTED;
 		oracle_check_actions(&s->oracle, w, &a, l->renew);
 		s->busy |= a.renew != l->renew;
 		l->wake_at = a.wake_at;
@@ -330,10 +333,7 @@ feed_news(
 	if (news.kind == PLAN_ON_TIME || !can_act(s, l))
 		return;
 	s->busy = true;
-	/* A keeper that works must find for itself what the deputy has found.
-	 */
-	if (l->renewer.mode != PLAN_RENEW_DEPUTY || !can_act(s, &s->keeper))
-		oracle_note_news(&s->oracle, &s->world, news.kind, news.lock);
+	oracle_note_news(&s->oracle, &s->world, news.kind, news.lock);
 	feed(s, l, (struct plan_event){ .kind = news.kind, .lock = news.lock });
 }
 
@@ -391,17 +391,30 @@ start_keeper(struct simulation *s)
 		.began = w->policy->foreground ? w->began : w->now });
 }
 
-/* Only a thread that was started before the hang can run. */
+static bool
+only_renews(const struct world *w)
+{
+	return w->keeper == WORLD_KEEPER_HANGS ||
+	       w->keeper == WORLD_KEEPER_SLOW;
+}
+
+/* Only a thread that was started before can run. */
 static void
-hung_turn(struct simulation *s)
+renew_alone(struct simulation *s)
 {
 	struct renewer *r = &s->keeper.renewer;
-	struct renewer_news news = renewer_run(r, &s->world, r->mode);
+	bool slow = s->world.keeper == WORLD_KEEPER_SLOW;
+	struct renewer_news news =
+	    renewer_run(r, &s->world, slow ? s->keeper.renew : r->mode);
 
+	if (slow && news.kind != PLAN_ON_TIME)
+		s->unread = news;
 	if (news.kind != PLAN_ON_LOSS && news.kind != PLAN_ON_RETURNED)
 		return;
 	oracle_note_news(&s->oracle, &s->world, news.kind, news.lock);
-	s->loss = news;
+	s->loss = (struct plan_event){
+		.kind = news.kind, .lock = news.lock, .began = s->world.now
+	};
 	s->busy = true;
 }
 
@@ -414,11 +427,13 @@ simulation_keeper_turn(struct simulation *s)
 
 	if (w->keeper == WORLD_KEEPER_RUNS && take_pending(s, PLAN_ON_STARTED))
 		start_keeper(s);
-	if (w->keeper == WORLD_KEEPER_HANGS)
-		hung_turn(s);
+	if (only_renews(w))
+		renew_alone(s);
 	if (!can_act(s, l))
 		return;
 	feed_kind(s, l, PLAN_ON_TIME);
+	feed_news(s, l, s->unread);
+	s->unread = (struct renewer_news){ .kind = PLAN_ON_TIME };
 	feed_pending(s, l, PLAN_ON_CONFIRMED);
 	feed_pending(s, l, PLAN_ON_CANCELLED);
 	if (l->plan.stage < PLAN_KILLING) {
@@ -449,9 +464,10 @@ simulation_keeper_turn(struct simulation *s)
 static void
 note_requests(struct simulation *s)
 {
-	if (can_act(s, &s->keeper) || s->world.keeper == WORLD_KEEPER_GONE)
+	if (can_act(s, &s->keeper))
 		return;
-	if (s->pending & 1U << PLAN_ON_SHUTDOWN)
+	if ((s->pending & 1U << PLAN_ON_SHUTDOWN) &&
+	    s->world.keeper != WORLD_KEEPER_GONE)
 		oracle_note_shutdown(&s->oracle, &s->world);
 	if (s->pending & 1U << PLAN_ON_LOSS)
 		oracle_note_news(
@@ -464,30 +480,8 @@ simulation_request(struct simulation *s, enum plan_event_kind kind)
 	simulation_post(s, kind);
 	note_requests(s);
 	feed(s, &s->front,
-	    (struct plan_event){ .kind = kind, .lock = PLAN_FILE_RESET });
-}
-
-static bool
-is_watching(const struct simulation *s)
-{
-	return s->world.front_alive && s->front.plan.stage == PLAN_WATCHING;
-}
-
-static void
-examine_keeper(struct simulation *s)
-{
-	struct renewer_news loss = s->loss;
-
-	s->loss.kind = PLAN_ON_TIME;
-	if (loss.kind != PLAN_ON_TIME)
-		feed(s, &s->front,
-		    (struct plan_event){
-			.kind = loss.kind, .lock = loss.lock });
-	if (!is_watching(s) || s->world.now < s->keeper_due + PLAN_PATIENCE)
-		return;
-	s->main_exited = s->world.job.wstatus != -1;
-	if (s->world.job.alive & PROCESSES_MAIN)
-		feed_pending(s, &s->front, PLAN_ON_SIGNAL);
+	    (struct plan_event){
+		.kind = kind, .lock = PLAN_FILE_RESET, .began = s->world.now });
 }
 
 void
@@ -495,38 +489,46 @@ simulation_front_turn(struct simulation *s)
 {
 	struct simulation_loop *l = &s->front;
 	enum plan_renewal mode = l->renew;
+	struct plan_event loss = s->loss;
 
 	if (!can_act(s, l))
 		return;
 	note_requests(s);
 	feed_kind(s, l, PLAN_ON_TIME);
+	s->received = s->world.group_term;
 	feed_pending(s, l, PLAN_ON_KEEPER_STOPPED);
 	feed_pending(s, l, PLAN_ON_KEEPER_EXITING);
 	feed_pending(s, l, PLAN_ON_KEEPER_GONE);
-	examine_keeper(s);
-	s->received = s->world.group_term;
+	s->loss = (struct plan_event){ .kind = PLAN_ON_TIME };
+	if (loss.kind != PLAN_ON_TIME)
+		feed(s, l, loss);
+	if (s->blocked_at != 0 && l->plan.stage == PLAN_WATCHING &&
+	    (s->world.job.alive & PROCESSES_MAIN))
+		feed_pending(s, l, PLAN_ON_SIGNAL);
 	s->busy |= s->synced != s->sync_wanted;
 	s->synced = s->sync_wanted;
-	if (l->plan.inherited && l->plan.stage < PLAN_KILLING) {
-		feed(s, l, reap_job(s, l));
-		feed_pending(s, l, PLAN_ON_SIGNAL);
-	}
 	end_turn(s, l, mode);
 }
 
-/* It need not repeat, because the front has a turn after each move. */
-static int64_t
-watchdog_at(const struct simulation *s)
+/* A front that is watching learns nothing between its looks. */
+static bool
+is_front_awake(const struct simulation *s)
 {
-	int64_t first = s->keeper_due + PLAN_PATIENCE;
+	const struct world *w = &s->world;
+	bool has_news = s->loss.kind != PLAN_ON_TIME ||
+			s->synced != s->sync_wanted ||
+			s->received != w->group_term || w->returns_early;
 
-	return is_watching(s) && s->world.now < first ? first : DEADLINE_NEVER;
+	return s->front.plan.stage != PLAN_WATCHING ||
+	       w->now >= s->front.wake_at || has_news ||
+	       w->keeper == WORLD_KEEPER_STOPPED ||
+	       w->keeper == WORLD_KEEPER_GONE;
 }
 
 static int64_t
 wake_at(const struct simulation *s, const struct simulation_loop *l)
 {
-	if (l == &s->keeper && s->world.keeper == WORLD_KEEPER_HANGS)
+	if (l == &s->keeper && only_renews(&s->world))
 		return renewer_wake_at(&l->renewer, &s->world);
 	if (!can_act(s, l))
 		return DEADLINE_NEVER;
@@ -544,14 +546,17 @@ simulation_sleep(struct simulation *s, int64_t limit)
 	do {
 		s->busy = false;
 		simulation_keeper_turn(s);
-		simulation_front_turn(s);
+		note_requests(s);
+		if (is_front_awake(s))
+			simulation_front_turn(s);
 		next =
 		    deadline_min(wake_at(s, &s->keeper), wake_at(s, &s->front));
 	} while ((s->busy || next <= w->now) && ++turns < STEPS_MAX);
 	oracle_require(&s->oracle, turns < STEPS_MAX, "netflock sleeps");
 	if (simulation_is_over(s))
 		return;
-	next = deadline_min(deadline_min(next, watchdog_at(s)), limit);
+	next = deadline_min(
+	    deadline_min(next, oracle_next_at(&s->oracle, w)), limit);
 	oracle_check_sleep(&s->oracle, w, next);
 	w->now = next;
 	server_advance(&w->server, next);
@@ -561,8 +566,7 @@ simulation_sleep(struct simulation *s, int64_t limit)
 bool
 simulation_is_over(const struct simulation *s)
 {
-	return s->world.keeper >= WORLD_KEEPER_PREEMPTED &&
-	       !s->world.front_alive;
+	return s->world.keeper == WORLD_KEEPER_GONE && !s->world.front_alive;
 }
 
 struct simulation

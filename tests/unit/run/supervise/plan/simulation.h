@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The front and the keeper in a simulated world, after loop.c, front.c and
- * keeper.c.  They feed events to the real plan_step(), and carry out its
- * actions while the oracle checks them.  They read a plan only where those
- * files do.
+ * The front and the keeper in a simulated world, after loop.c, front.c,
+ * backstop.c and keeper.c.  They feed events to the real plan_step(), and carry
+ * out its actions while the oracle checks them.  They read a plan only where
+ * those files do.
  */
 #ifndef SIMULATION_H
 #define SIMULATION_H
@@ -26,9 +26,10 @@ struct simulation {
 	unsigned
 	    pending; /* a bit for each kind of event that is yet to be fed */
 	int actions_left;   /* the keeper hangs in the last of them; or 0 */
-	int64_t keeper_due; /* the watchdog */
-	struct renewer_news loss; /* of the keeper's thread, for the front */
-	bool main_exited;	  /* as the front has seen it */
+	int64_t keeper_due; /* it is late from then on */
+	int64_t blocked_at; /* as the front has seen it */
+	struct renewer_news unread; /* by a slow keeper */
+	struct plan_event loss;	    /* of the keeper's thread, for the front */
 	bool sync_wanted, synced;
 	bool received; /* the front has read the process group's TERM */
 	bool busy; /* a turn has done something that may need another turn */
@@ -41,8 +42,7 @@ void simulation_post(struct simulation *s, enum plan_event_kind kind);
 /* The front passes on a shutdown or the reset of a file lock. */
 void simulation_request(struct simulation *s, enum plan_event_kind kind);
 void simulation_hang_keeper(struct simulation *s);
-/* STATUS: see oracle_note_keeper_death(). */
-void simulation_kill_keeper(struct simulation *s, int status);
+void simulation_kill_keeper(struct simulation *s);
 /* One iteration of that process's loop. */
 void simulation_keeper_turn(struct simulation *s);
 void simulation_front_turn(struct simulation *s);

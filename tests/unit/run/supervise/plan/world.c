@@ -33,6 +33,12 @@ world_renew(struct world *w, bool stopping)
 bool
 world_keeper_works(const struct world *w)
 {
-	return (w->keeper == WORLD_KEEPER_RUNS && !w->in_exec) ||
-	       w->keeper == WORLD_KEEPER_PREEMPTED;
+	return w->keeper == WORLD_KEEPER_RUNS && !w->in_exec;
+}
+
+bool
+world_keeper_is_blocked(const struct world *w)
+{
+	return !world_keeper_works(w) && w->keeper != WORLD_KEEPER_SLOW &&
+	       w->keeper != WORLD_KEEPER_GONE;
 }

@@ -16,10 +16,10 @@
 enum world_keeper {
 	WORLD_KEEPER_RUNS,
 	WORLD_KEEPER_STOPPED, /* by a signal, which the front can see */
-	WORLD_KEEPER_FROZEN,
-	WORLD_KEEPER_HANGS,	/* for good, while its renewal thread goes on */
-	WORLD_KEEPER_PREEMPTED, /* the front does its work */
-	WORLD_KEEPER_GONE
+	WORLD_KEEPER_FROZEN,  /* in its sleep, with its renewal thread */
+	WORLD_KEEPER_SLOW,    /* it awaits a processor; that thread goes on */
+	WORLD_KEEPER_HANGS,   /* for good; that thread goes on */
+	WORLD_KEEPER_GONE     /* or it was killed, and cannot die */
 };
 
 struct world {
@@ -34,14 +34,15 @@ struct world {
 	int keeper_stops;
 	int start_status; /* of a start that has failed; or 0 */
 	bool front_alive;
-	bool returns_early; /* the keeper has let the call of a command return */
-	bool in_exec;  /* the keeper waits for the command's exec */
-	bool offered;  /* a script can still be told its token */
+	bool returns_early; /* the call of a command may return */
+	bool in_exec;	    /* the keeper waits for the command's exec */
+	bool offered;	    /* a script can still be told its token */
 	bool relies; /* the job was started under the lock, or told its token */
-	bool returned;	  /* the script has released the lock itself */
-	bool group_term;  /* the process group has got TERM */
-	bool fork_failed; /* the last attempt to replace the keeper */
-			  /* Faults: */
+	bool returned;		/* the script has released the lock itself */
+	bool group_term;	/* the process group has got TERM */
+	bool fork_failed;	/* the last attempt to replace the keeper */
+	bool keeper_cannot_die; /* once it is blocked */
+	/* Faults: */
 	bool start_fails, exec_hangs, fork_fails, renewal_hangs, output_lost;
 };
 
@@ -51,7 +52,9 @@ struct world world_new(
     const struct plan_policy *policy, const struct processes_traits *traits);
 /* Send one renewal: see server_renew(). */
 enum server_lock world_renew(struct world *w, bool stopping);
-/* Whether the keeper, or the front in its place, can react to events. */
+/* Whether the keeper can react to events. */
 bool world_keeper_works(const struct world *w);
+/* Whether it is alive, but neither has nor awaits a processor. */
+bool world_keeper_is_blocked(const struct world *w);
 
 #endif

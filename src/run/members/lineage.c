@@ -63,7 +63,7 @@ has_limit(pid_t pid, rlim_t value)
 void
 lineage_tag_if_free(const struct lineage *l, pid_t pid)
 {
-	if (has_limit(pid, RLIM_INFINITY))
+	if (l->tag != 0 && has_limit(pid, RLIM_INFINITY))
 		lineage_tag(l, pid);
 }
 

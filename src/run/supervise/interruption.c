@@ -5,6 +5,9 @@
 
 #include "run/supervise/loop.h"
 
+/* systemd and pkill(1) signal one process after another. */
+#define SIGNAL_TIME (50 * DEADLINE_MS)
+
 /* Until the main process has been seen, it has our dispositions. */
 void
 interruption_begin(struct interruption *i)
@@ -33,10 +36,12 @@ read_main(struct interruption *i, const struct workload *w)
 		return;
 	seen = !reaped && traits_read(i->main.pid, &traits);
 	i->ended = reaped || !tree_runs(&i->main);
-	if (i->ended)
+	if (i->ended) {
 		i->ended_at = moment_now();
-	else if (seen)
+		i->settled_at = deadline_now() + SIGNAL_TIME;
+	} else if (seen) {
 		i->traits = traits;
+	}
 }
 
 /* The signals to the job's group that can have ended one of its processes. */
@@ -51,9 +56,20 @@ relevant_signals(const struct interruption *i, const struct workload *w)
 	return signals;
 }
 
+/* The signals that the main process may have got, to judge by its state. */
+static uint64_t
+possible_signals(const struct interruption *i)
+{
+	const struct traits *t = &i->traits;
+
+	if (i->ended || t->pid == 0 || t->opaque)
+		return INTERRUPT_SIGNALS;
+	return t->caught | t->ignored | t->blocked;
+}
+
 /* The signals to the job's group that the page does not show yet. */
 static uint64_t
-pending_signals(const struct loop *l)
+pending_signals(const struct interruption *i, const struct loop *l)
 {
 	const struct page *page = l->job.page;
 
@@ -61,28 +77,21 @@ pending_signals(const struct loop *l)
 	if (workload_report(l->job.work) == WORKLOAD_REPORT_LOST)
 		return INTERRUPT_SIGNALS;
 	if (l->plan.policy->foreground && atomic_load(&page->sentry.pid) <= 0)
-		return proc_pending(page->front);
+		return proc_pending(page->front) & possible_signals(i);
 	return sentry_pending(&page->sentry);
 }
 
-/*
- * Whether a signal that the front has received can have reached the job.  If it
- * had gone to the group, the sentry would have it, or the command would be
- * dead.
- */
+/* Whether a signal that the front has received can have reached the job. */
 static bool
 may_have_arrived(const struct interruption *i, const struct page *page)
 {
-	const struct traits *t = &i->traits;
-	uint64_t survived = t->caught | t->ignored | t->blocked;
 	uint64_t queued = atomic_load(&page->forwarded) & INTERRUPT_SIGNALS;
 
 	if (i->to_group != 0 || atomic_load(&page->delivered))
 		return true;
-	if (queued == 0 || i->ended)
-		return queued != 0;
-	return atomic_load(&page->sentry.pid) <= 0 &&
-	       (t->pid == 0 || t->opaque || (queued & survived) != 0);
+	if (atomic_load(&page->sentry.pid) > 0 && !i->ended)
+		return false; /* a signal to the group would be in "to_group" */
+	return (queued & possible_signals(i)) != 0;
 }
 
 /* Whether the main process may have died of a signal that is news. */
@@ -95,9 +104,13 @@ is_end_an_interruption(const struct interruption *i, const struct loop *l)
 					      : tree_lives(&i->main) ||
 						    workload_report(w) ==
 							WORKLOAD_REPORT_PENDING;
+	int wstatus;
 
-	return status_is_due ||
-	       interrupt_is_news(workload_main_status(w), seen);
+	if (status_is_due)
+		return true;
+	wstatus = workload_main_status(w);
+	return interrupt_is_news(wstatus, seen) ||
+	       (wstatus == -1 && deadline_now() < i->settled_at);
 }
 
 void
@@ -110,7 +123,7 @@ interruption_update(struct interruption *i, const struct loop *l)
 
 	read_main(i, w);
 	relevant = relevant_signals(i, w) & ~ignored;
-	pending = pending_signals(l);
+	pending = pending_signals(i, l);
 	if ((pending & relevant & ~i->pending) != 0)
 		w->interrupted = moment_later(w->interrupted, moment_now());
 	i->pending = pending;

@@ -24,6 +24,7 @@ struct interruption {
 	struct traits traits;	/* of the main process, when it last ran */
 	bool ended;		/* it has ended, or is dying ... */
 	struct moment ended_at; /* ... as was seen then */
+	int64_t settled_at;	/* a signal to all has reached us by then */
 };
 
 void interruption_begin(struct interruption *i);

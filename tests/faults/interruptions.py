@@ -332,15 +332,22 @@ def sample_cells():
             for i, stop in enumerate(STOPS) for j, workload in enumerate(WORKLOADS)]
 
 
-def choose_cells(patterns, sample):
-    names = ["/".join(words) for words in (sample_cells() if sample else itertools.product(FORMS, STOPS, WORKLOADS))]
-    # Nothing can stop it, and nothing can keep the lock for it: this is the documented limit.
-    names = [name for name in names if not name.endswith("/lost-lease/unkillable")]
+def is_documented_limit(form, stop, workload, old_kernel):
+    if (stop, workload) == ("lost-lease", "unkillable"):  # nothing can stop it, or keep the lock for it
+        return True
+    # Without a status and a signal, a script that is killed looks like one that leaves a service behind.
+    killed_unseen = old_kernel and form in ("--pid", "descriptor") and stop in ("kill-shell", "kill-pattern")
+    return killed_unseen and workload in (*DETACHED, "unkillable")
+
+
+def choose_cells(options):
+    cells, patterns = sample_cells() if options.sample else itertools.product(FORMS, STOPS, WORKLOADS), options.cells
+    names = ["/".join(cell) for cell in cells if not is_documented_limit(*cell, options.old_kernel)]
     return [name for name in names if any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns or ["*"])]
 
 
 def run_all(options, root):
-    names, failed, tap = choose_cells(options.cells, options.sample), 0, Tap(limit=3)
+    names, failed, tap = choose_cells(options), 0, Tap(limit=3)
     is_root = os.getuid() == 0 and "PRETENDED_ROOT" not in os.environ
     context = multiprocessing.get_context("fork")
     with concurrent.futures.ProcessPoolExecutor(options.jobs, context, processes.adopt_orphans) as pool:

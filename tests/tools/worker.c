@@ -3,11 +3,13 @@
  * Work whose progress can be seen from outside: every 10 ms it appends the time
  * of CLOCK_BOOTTIME, in nanoseconds, to FILE.  It ends after two minutes.
  *
- * usage: worker plain|clean|ignore|fork FILE
+ * usage: worker plain|clean|ignore|fork|count FILE
  *
  *     clean    after TERM, INT or HUP it works for one more second
  *     ignore   it ignores these signals
  *     fork     it forks every 2 ms; a child that becomes an orphan works on
+ *     count    it prints a line for each TERM, and works on; its steps take
+ *              100 ms, so that many workers fit into a CPU limit
  */
 #include <fcntl.h>
 #include <signal.h>
@@ -64,6 +66,27 @@ fork_constantly(int fd)
 	_exit(0);
 }
 
+static void
+print_term(int number)
+{
+	(void)number;
+	if (write(STDOUT_FILENO, "TERM\n", 5) == -1)
+		_exit(74);
+}
+
+static void
+count_terms(int fd)
+{
+	struct sigaction action = { .sa_handler = print_term };
+
+	sigaction(SIGTERM, &action, NULL);
+	for (; steps_left > 0; steps_left -= STEPS_PER_SECOND / 10) {
+		record(fd);
+		sleep_ms(100);
+	}
+	_exit(0);
+}
+
 int
 main(int argc, char **argv)
 {
@@ -82,6 +105,8 @@ main(int argc, char **argv)
 	}
 	if (strcmp(argv[1], "fork") == 0)
 		fork_constantly(fd);
+	if (strcmp(argv[1], "count") == 0)
+		count_terms(fd);
 	for (; steps_left > 0; steps_left--) {
 		record(fd);
 		sleep_ms(1000 / STEPS_PER_SECOND);

@@ -167,14 +167,13 @@ bool
 tree_is_outside(struct tree *t, const struct tree_process *p)
 {
 	const struct tree_process *parent = tree_parent(t, p);
-	bool cut_off = parent == NULL || parent->outside;
 
-	if (p->home == -1)
+	if (p->home == -1 || p->membership == MEMBERSHIP_DISMISSED)
 		return true;
-	if (p->home == p->session)
-		return tree_has_left(p) && cut_off && !p->has_lock;
+	if (p->has_lock || p->signalled || (parent != NULL && !parent->outside))
+		return false;
 	/* After a loss little is judged.  An orphan's parent has exited. */
-	return p->judged ? tree_has_left(p) : cut_off;
+	return tree_has_left(p) || (!p->judged && p->home != p->session);
 }
 
 bool

@@ -34,7 +34,6 @@ struct tree_process {
 	bool outside;	  /* the job, as from tree_is_outside() */
 	bool has_lock;	  /* it has asked for the lock, or has its descriptor */
 	bool signalled;	  /* it was told to stop */
-	bool frozen;	  /* ... and must now be killed, whatever it has closed */
 	bool judged;	  /* the next two are set */
 	enum membership membership;
 	uint16_t traps;	  /* all so far, since a trap often removes itself */

@@ -520,12 +520,12 @@ static const struct row stops[] = {
 	    .event = { .kind = PLAN_ON_KILLED, .number = 1 },
 	    .after.stage = PLAN_KILLING,
 	    .actions.wake_at = MS(1005) },
-	{ .name = "a search that pauses does not use up the time to die",
+	{ .name = "a search that was cut short is resumed, however late it is",
 	    .policy = { SCRIPT },
 	    .before = { .stage = PLAN_KILLING, .until = MS(1000) },
-	    .event = { .kind = PLAN_ON_KILLED, .number = 1, .pause = MS(30) },
-	    .after = { .stage = PLAN_KILLING, .until = MS(1030) },
-	    .actions.wake_at = MS(1030) },
+	    .event = { .kind = PLAN_ON_KILLED, .number = 1, .cut_short = true },
+	    .after = { .stage = PLAN_KILLING, .until = MS(1000) },
+	    .actions.wake_at = MS(1005) },
 };
 
 #define OUTLASTING(how) .stage = PLAN_OUTLASTING, .keeping = PLAN_##how

@@ -12,7 +12,7 @@ setup() {
 	# A command with a child, a daemon in its own session, and a grandchild whose parent is gone; nobody hears TERM.
 	TREE='trap "" TERM; sleep 61 & setsid sleep 62 & (setsid sh -c "sleep 63 & sleep 64" &); echo up; while :; do sleep 65; done'
 	# As many processes, but no daemon, which an interruption would spare.
-	WORK='trap "" TERM; (sleep 61 &); sleep 62 & echo up; setsid sh -c "sleep 63 & sleep 64 & sleep 65; true"; true'
+	WORK='trap "" TERM; (sleep 61 &); sleep 62 & echo up; sh -c "sleep 63 & sleep 64 & sleep 65; true"; true'
 }
 
 
@@ -102,12 +102,7 @@ survives() {
 @test "a kernel without pidfd" { survives no_pidfd; }
 @test "a container that forbids pidfd" { survives pidfd_forbidden; }
 
-# A step in its own session is stopped only if a survey saw the job wait for it, which is chance here.  Otherwise it keeps the
-# lock: cli/bystanders tests that.
-@test "no memory to look at a process, again and again" {
-	needs_preload
-	WORK=${WORK/setsid /} survives short_of_memory
-}
+@test "no memory to look at a process, again and again" { needs_preload; survives short_of_memory; }
 
 @test "pids that are used again at once, by strangers who come and go" {
 	needs_namespaces

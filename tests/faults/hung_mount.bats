@@ -26,12 +26,12 @@ teardown() {
 	common_teardown
 }
 
-# Surveys read the environment of an orphan.
-STUCK='("$TOOLS/stuck" share/data >stuck.pid &);'
+STUCK='("$TOOLS/stuck" share/data >stuck.pid & wait) &'
 is_waiting_in() { grep -qE "$2" "/proc/$1/wchan"; }
 keeper_hangs() { process_is_in_state "$KEEPER" D || is_waiting_in "$KEEPER" 'request_wait|fuse'; }
 # hang FORM: the keeper gets stuck in the lock file, or else in a step.
 hang() {
+	local parent
 	case $1 in
 	descriptor | link)
 		FILE=$PWD/share/lock
@@ -41,6 +41,10 @@ hang() {
 		rm -f stuck.pid
 		start_job "$1" "$STUCK ${2:-step -k; true}"
 		wait_until beats stuck.pid
+		# Surveys read the environment of an orphan that they know.
+		wait_for_survey
+		read_status_field parent "$(<stuck.pid)" PPid
+		kill "$parent"
 		;;
 	esac
 	wait_for_renewal

@@ -96,6 +96,7 @@ each_form_stops() { for form in command script descriptor link; do stops "$form"
 	for form in command script descriptor link; do
 		hang "$form"
 		for _ in 1 2 3 4; do wait_for_renewal; done
+		[ ! -s stuck.pid ] || kill -KILL "$(<stuck.pid)"
 		recover
 		[ ! -e terms ] || fail "$form: it got TERM"
 		pkill -KILL -P "$(ps -o ppid= -p "$(<step.pid)" | xargs)"

@@ -41,9 +41,11 @@ add_tree(const struct workload *w, const struct tree *t, int signal)
 {
 	for (size_t i = 0; t != NULL && i < t->count; i++) {
 		const struct tree_process *p = &t->known[i];
+		bool spared =
+		    !w->kind->adopted &&
+		    (p->outside || p->membership == MEMBERSHIP_DISMISSED);
 
-		if (is_exempt(w, p->pid) || p->home == -1 ||
-		    workload_spares(w, p) || !tree_is_unchanged(p) ||
+		if (is_exempt(w, p->pid) || spared || !tree_is_unchanged(p) ||
 		    found.count == TREE_MAX)
 			continue;
 		lineage_tag(&w->lineage, p->pid);

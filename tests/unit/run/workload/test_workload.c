@@ -885,13 +885,13 @@ count_stop(struct workload *w)
 	t.stops++;
 }
 
-TEST(a_stop_without_a_judge_is_prepared_once)
+TEST(a_stop_that_spares_nothing_is_prepared_once)
 {
 	const struct workload_kind kind = { .adopted = true,
 		.before_stop = count_stop };
 
 	for (int sparing = 0; sparing < 2; sparing++) {
-		t.work = (struct workload){ .kind = &kind };
+		t.work = (struct workload){ .kind = &kind, .judge = judge };
 		workload_begin_stop(&t.work, sparing == 1);
 		workload_begin_stop(&t.work, false);
 		assert_int_equal(t.stops, 1);
@@ -976,7 +976,7 @@ TEST(a_stop_signal_limits_the_search_and_continues_flock)
 	close(w->pidfd);
 }
 
-TEST(only_a_process_that_a_judged_stop_signals_is_marked)
+TEST(only_a_process_that_a_stop_signals_is_marked)
 {
 	static const struct {
 		const char *name;
@@ -998,7 +998,8 @@ TEST(only_a_process_that_a_judged_stop_signals_is_marked)
 		{ .name = "a loss",
 		    .membership = MEMBERSHIP_LEFT,
 		    .signal = SIGTERM,
-		    .all = true },
+		    .all = true,
+		    .marked = true },
 	};
 	static struct tree tree = { .count = 2, .judged = 2 };
 	struct tree_process *p = &tree.known[1];

@@ -24,7 +24,8 @@ DEFINE_NETFLOCK='netflock() { "$NETFLOCK" "$@"; }'
 open_shell() {
 	local base=$BATS_TEST_TMPDIR/shell.$((BACKGROUND + 1))
 	mkfifo "$base.in"
-	background "$@" bash -c "$DEFINE_NETFLOCK"'
+	# A shell that ignores these signals, as any in the background does, cannot dismiss a service.
+	background env --default-signal=INT,QUIT "$@" bash -c "$DEFINE_NETFLOCK"'
 		exec 8<>"$0.in" 9>>"$FILE"
 		echo 0 >"$0.status"
 		while read -r line <&8; do

@@ -184,12 +184,12 @@ unseen() {
 	kill -CONT "$keeper" "$front"
 }
 
-# A job that prints the pid of a process which is in doubt, once a survey has seen it.
-DOUBTFUL_JOB='nohup sleep 600 >/dev/null 2>&1 5>&- & echo $!; tail -f /dev/null'
-! is_gvisor || DOUBTFUL_JOB=${DOUBTFUL_JOB/nohup/setsid} # gVisor does not show nohup
-# leave_in_doubt COMMAND...: run that job under COMMAND, and interrupt it.  Sets $SURVIVOR and $status.
-leave_in_doubt() {
-	background env --default-signal "$@" sh -c "$DOUBTFUL_JOB"
+# A job that prints the pid of a process which has detached, but does not leave the job.
+DETACHING_JOB='nohup sleep 600 >/dev/null 2>&1 5>&- & echo $!; wait'
+! is_gvisor || DETACHING_JOB=${DETACHING_JOB/nohup/setsid} # gVisor does not show nohup
+# leave_detached COMMAND...: run that job under COMMAND, and interrupt it.  Sets $SURVIVOR and $status.
+leave_detached() {
+	background env --default-signal "$@" sh -c "$DETACHING_JOB"
 	wait_for_line "$OUT" .
 	SURVIVOR=$(<"$OUT")
 	wait_for_survey

@@ -121,7 +121,7 @@ at_most_one_left() {
 
 @test "the next command starts only after the last worker of a command that was killed" {
 	export PROGRESS=$BATS_TEST_TMPDIR/progress
-	start_job 'echo $$; "$TOOLS/worker" ignore "$PROGRESS"; true' -k 200ms
+	start_job 'echo $$; (trap "" TERM; exec "$TOOLS/worker" plain "$PROGRESS"); true' -k 200ms
 	wait_until test -s "$PROGRESS"
 	kill -KILL "$(<"$JOB_OUT")"
 	try run $AS -w 30s "$lock" -- "$TOOLS/boottime"

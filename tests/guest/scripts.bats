@@ -9,7 +9,7 @@ BY_DESCRIPTOR='exec 9>lock; netflock --name nightly 9'
 # The steps close the descriptor, which would keep the lock by itself.
 SUBSTITUTION='x=$(exec step 9>&-)'
 PROCESS_SUBSTITUTION='read -r x < <(exec step 9>&-)'
-POLLING='step 9>&- & while kill -0 $!; do sleep ${PAUSE:-0.05}; done'
+POLLING='step 9>&- & while kill -0 $!; do sleep 0.05; done'
 
 # start_script SHELL ACQUIRE BODY: its parent has a real-time priority, so that it reaps before netflock can see a zombie.
 start_script() {
@@ -19,6 +19,8 @@ start_script() {
 	working
 	queue_next
 }
+
+is_kept_for() { observe status "$lock" | grep -q "kept for.* $1 "; }
 
 # killed_in BODY ACQUIRE SHELL:SIGNAL...
 killed_in() {
@@ -32,11 +34,12 @@ killed_in() {
 	done
 }
 
+# leaves_daemon ACQUIRE [PREFIX]: PREFIX starts the daemon.
 leaves_daemon() {
 	local shell
 	for shell in bash dash zsh; do
 		echo "$shell"
-		start_script "$shell" "$1" 'step & p=$!; sleep 300 9>&- & echo $! >daemon; wait $p'
+		start_script "$shell" "$1" 'step & p=$!; '"${2:-}"' sleep 300 9>&- & echo $! >daemon; wait $p'
 		finish_work
 		ends 0
 		assert_free
@@ -88,11 +91,10 @@ leaves_daemon() {
 	killed_in "$PROCESS_SUBSTITUTION" "$BY_DESCRIPTOR" bash:KILL
 }
 
-# A kill between two sleeps is a limit: docs/internals/limits.md, "Scripts on older kernels".
-@test "a plain user's script killed in the sleep of a polling loop leaves no step under the next holder" {
+@test "a plain user's script killed in a polling loop leaves no step under the next holder" {
 	user=nobody
-	PAUSE=5 killed_in "$POLLING" "$BY_PID" bash:KILL dash:TERM
-	PAUSE=5 killed_in "$POLLING" "$BY_DESCRIPTOR" bash:TERM
+	killed_in "$POLLING" "$BY_PID" bash:KILL dash:TERM
+	killed_in "$POLLING" "$BY_DESCRIPTOR" bash:TERM
 }
 
 @test "a plain user's script whose group is signalled leaves no background step under the next holder" {
@@ -100,7 +102,7 @@ leaves_daemon() {
 	user=nobody
 	for acquire in "$BY_PID" "$BY_DESCRIPTOR"; do
 		for body in "$POLLING" 'env --default-signal sleep 300 9>&- & step 9>&- & wait'; do
-			PAUSE=5 start_script 'env --default-signal setsid bash' "$acquire" "$body"
+			start_script 'env --default-signal setsid bash' "$acquire" "$body"
 			kill -INT -- "-$(<pid)"
 			ends
 			assert_no_overlap
@@ -108,8 +110,56 @@ leaves_daemon() {
 	done
 }
 
-@test "a plain user's script that ends normally frees the lock, and its daemon lives" {
+@test "a plain user's script whose group is signalled keeps the lock for a detached step" {
+	local acquire
 	user=nobody
-	leaves_daemon "$BY_PID"
-	leaves_daemon "$BY_DESCRIPTOR"
+	for acquire in "$BY_PID" "$BY_DESCRIPTOR"; do
+		start_script 'env --default-signal setsid bash' "$acquire" 'setsid step 9>&-'
+		kill -TERM -- "-$(<pid)"
+		ends
+		wait_until is_kept_for "$WORK"
+		finish_work
+		next_is alone
+	done
+}
+
+@test "a plain user's script that ends normally frees the lock, and its detached daemon lives" {
+	user=nobody
+	leaves_daemon "$BY_PID" setsid
+	leaves_daemon "$BY_DESCRIPTOR" setsid
+}
+
+# deploy SHELL ACQUIRE LAST_LINE: a plain user's script, which ends with that line.  It starts $SERVICE.
+deploy() {
+	echo "$*"
+	user=nobody
+	rm -f service log
+	start_script "$1" "$2" "step; $3 echo \$! >service"
+	finish_work
+	ends 0
+	SERVICE=$(<service)
+}
+
+@test "a plain user's deploy script that ends with a nohup service frees the lock silently" {
+	local acquire shell
+	for acquire in "$BY_PID" "$BY_DESCRIPTOR"; do
+		for shell in bash dash; do
+			deploy "$shell" "$acquire" 'nohup sleep 300 >log 2>&1 9>&- &'
+			next_is alone
+			assert_free
+			is_alive "$SERVICE"
+			assert_equal "$(<said)" ''
+			kill "$SERVICE"
+		done
+	done
+}
+
+@test "a plain user's script that ends with a plain background process keeps the lock for it" {
+	local acquire
+	for acquire in "$BY_PID" "$BY_DESCRIPTOR"; do
+		deploy dash "$acquire" 'sleep 300 9>&- &'
+		wait_until is_kept_for "$SERVICE"
+		kill "$SERVICE"
+		next_is alone
+	done
 }

@@ -308,7 +308,7 @@ signal.pause()' >pid 3>&- 4>&-
 
 @test "after an interruption, deleting the file does not free the lock under the job's workers, and stops none" {
 	local worker daemon shell
-	# A subshell starts the daemon, because a child of the waiting shell would be in doubt once a survey has seen it.
+	# A subshell starts the daemon, because a child of the shell would not have left the job.
 	background setsid "$OURS/flock" f sh -c 'd=$(setsid sleep 1000 >/dev/null & echo $!); sleep 1000 & echo $! $d $$ >pids; wait'
 	wait_for_line pids .
 	read -r worker daemon shell <pids

@@ -27,7 +27,6 @@ static const struct call {
 	{ "getsid", SYS_getsid, 0, 0 },
 	{ "close_range", SYS_close_range, 0, 0 },
 	{ "inotify_init1", SYS_inotify_init1, 0, 0 },
-	{ "kcmp", SYS_kcmp, 0, 0 },
 	{ "pidfd_info", SYS_ioctl, 1, _IOWR(0xFF, 11, char[64]) },
 	{ "pidfd_open", SYS_pidfd_open, 0, 0 },
 	{ "pidfd_send_signal", SYS_pidfd_send_signal, 0, 0 },

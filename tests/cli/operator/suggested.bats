@@ -98,9 +98,9 @@ hold_after_reset() {
 	assert_obtainable
 }
 
-# follow_in_doubt REGEX [WORD=VALUE]...
-follow_in_doubt() {
-	leave_in_doubt "$NETFLOCK" "${AT[@]}" "${LEASE[@]}" "$lock"
+# follow_kept REGEX [WORD=VALUE]...
+follow_kept() {
+	leave_detached "$NETFLOCK" "${AT[@]}" "${LEASE[@]}" "$lock"
 	stderr=$(<"$ERR")
 	follow "$@"
 	try "${AT[@]}" -w "$PATIENCE" "$lock" true
@@ -110,24 +110,24 @@ follow_in_doubt() {
 
 @test "reset stops the processes that keep a lock" {
 	use_options --prefix app
-	follow_in_doubt "$CALL stops them"
+	follow_kept "$CALL stops them"
 	process_gone "$SURVIVOR"
 }
 
 # bats test_tags=long
 @test "that also holds for a file, and reset --now leaves them running" {
 	use_options --prefix app
-	follow_in_doubt "$CALL stops them, and with --now frees it at once" 'netflock reset=netflock reset --now'
+	follow_kept "$CALL stops them, and with --now frees it at once" 'netflock reset=netflock reset --now'
 	kill "$SURVIVOR"
 	AT=(--url "$URL" --protocol redis-py)
-	follow_in_doubt "$CALL leaves them running"
+	follow_kept "$CALL leaves them running"
 	kill "$SURVIVOR"
 	AT=(--url "file:$PWD")
-	follow_in_doubt "$CALL stops them$"
+	follow_kept "$CALL stops them;"
 	process_gone "$SURVIVOR"
 	# The prefix is the server's.
 	AT=(--prefix app --connect-timeout 10ms --fallback "file:$PWD")
-	follow_in_doubt "$CALL stops them"
+	follow_kept "$CALL stops them"
 	process_gone "$SURVIVOR"
 }
 

@@ -80,7 +80,7 @@ MEANT="did you mean $CALL\?"
 	export NETFLOCK_URL=unix://no-scan:pw@$SERVER_DIR/s
 	AT=(--prefix app)
 	guess pause backup
-	assert_said_only guessed-in-doubt lock=pause job=backup
+	assert_said_only guessed-unsure lock=pause job=backup
 	follow 'add run: (.*)'
 	rm ran
 	try pause backup
@@ -127,18 +127,18 @@ MEANT="did you mean $CALL\?"
 
 @test "the calls that status and reset give for survivors free the lock" {
 	use_options --prefix app
-	leave_in_doubt "$NETFLOCK" "${AT[@]}" "${LEASE[@]}" "$lock"
+	leave_detached "$NETFLOCK" "${AT[@]}" "${LEASE[@]}" "$lock"
 	try status "${AT[@]}" "$lock"
 	stderr=$output
 	follow "$CALL stops them"
 	wait_until process_gone "$SURVIVOR"
 	wait_until no_keeper
 	# These survivors ignore the stop signal.
-	leave_in_doubt "$NETFLOCK" "${AT[@]}" "${LEASE[@]}" --signal HUP --stop-timeout 1h "$lock"
+	leave_detached "$NETFLOCK" "${AT[@]}" "${LEASE[@]}" --signal HUP --stop-timeout 1h "$lock"
 	try reset "${AT[@]}" -w 10ms "$lock"
 	assert_stderr_matches '; --now frees it at once'
 	try status "${AT[@]}" "$lock"
-	stderr=$output
+	stderr=$(grep 'to free' <<<"$output")
 	follow "end them, or use $CALL"
 	assert_obtainable
 	kill "$SURVIVOR" || :

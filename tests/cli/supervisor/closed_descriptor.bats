@@ -1,69 +1,73 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor
-# Detached processes that lack the lock's descriptor: a service that the shell has closed it for, and a step that Python has.
-# shellcheck disable=SC2034,SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
+# Processes that lack the lock's descriptor: only one that has detached, and that "&" has started without it, is dismissed.
+# shellcheck disable=SC2034,SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
 load ../common
 load ../process
 load ../bystanders
-load ../syslog
 
-@test "a service without the descriptor does not keep the lock while its shell follows a log, but a step does" {
-	for FORM in descriptor inheriting-link; do
-		start bash ': >log; { nohup idle a >log 2>&1 & tail -f log; } 3>&-'
-		started a
+# The link's descriptor is 3.  Unlike "idle", "keep" does not close it.
+start_ways() { # SHELL
+	printf '#!/bin/sh\necho $$ >"$1.pid"; exec cat never\n' >keep
+	chmod +x keep
+	start "$1" 'setsid keep session 3>&- 9>&- &
+		nohup keep hangup >log 2>&1 3>&- 9>&- &
+		keep attached 3>&- 9>&- &
+		setsid keep holder &
+		setsid server handler 3>&- 9>&- &
+		setsid keep foreground 3>&- 9>&-; true'
+	started session hangup attached holder handler foreground
+}
+
+@test "after an interruption, a dismissed service runs on without the lock, and any other detached process keeps it" {
+	for FORM in descriptor link; do
+		start_ways bash
 		interrupt TERM
-		assert_survivors a
-		start bash 'nohup idle a >log 2>&1 3>&- & wait'
-		started a
-		interrupt TERM
-		assert_survivors
+		assert_kept_for holder
+		wait_until process_gone "$(<attached.pid)"
+		assert_kept_for handler foreground
+		assert_survivors session hangup
 	done
 }
 
-@test "a reset spares a service without the descriptor, whatever step follows it" {
-	local shell step
-	while read -r shell step; do
-		FORM=descriptor CLOSE='' start "$shell" "setsid idle a & setsid server b >log 2>&1 9>&- & $step"
-		started a b step
-		netflock reset -q "$lock"
-		assert_survivors a b
-	done <<-'EOF'
-		bash server step </dev/null
-		dash server step & wait $!
-		zsh timeout 600 server step </dev/null | cat
-		dash x=$(server step)
-		bash timeout 600 server step 9>&-
-	EOF
-}
-
-@test "nor does it keep the lock after an interruption" {
-	for FORM in descriptor inheriting-link; do
-		for step in 'server step </dev/null' 'server step & wait $!'; do
-			CLOSE='' start bash "setsid idle a & $step"
-			started a step
-			interrupt TERM
-			wait_until process_gone "$(<shell)"
-			kill "$(<step.pid)" || : # it has the descriptor
-			assert_survivors a
-		done
+@test "a reset spares only a dismissed service" {
+	FORM=descriptor
+	for shell in dash bash zsh; do
+		start_ways $shell
+		on_lock reset -q
+		assert_survivors session hangup
 	done
 }
 
-@test "a reset stops a step without the descriptor that its shell waits for" {
-	local shell job
-	while read -r shell job; do
-		FORM=descriptor CLOSE='' start "$shell" "$job"
-		started a b
-		netflock reset -q "$lock"
-		assert_survivors
-	done <<-'EOF'
-		dash setsid idle a & setsid idle b & wait
-		dash server a & setsid idle b
-		bash exec > >(server a); setsid idle b & wait
-		bash setsid idle a 2>&1 >log | server b
-		dash setsid server a </dev/null 9>&- | { server b </dev/null; true; }
-	EOF
+@test "a service is dismissed even if the script waits for it" {
+	FORM=descriptor
+	start dash 'setsid idle service 9>&- & wait $!'
+	started service
+	interrupt TERM
+	assert_survivors service
+}
+
+@test "a script that is itself in the background dismisses nothing" {
+	FORM=descriptor IGNORED=INT,QUIT
+	start dash 'setsid idle service 9>&- & idle step; true'
+	started service step
+	interrupt TERM
+	assert_kept_for service
+	assert_survivors
+	start dash 'setsid idle service 9>&- & idle step; true'
+	started service step
+	on_lock reset -q
+	assert_survivors
+}
+
+@test "nor does a parent that lacks the descriptor" {
+	FORM=descriptor
+	start dash 'sh -c "setsid idle step & wait" 9>&-; true'
+	started step
+	interrupt TERM
+	assert_kept_for step
+	assert_survivors
 }
 
 # start_holder COMMAND [PYTHON]: COMMAND runs with the descriptor.  "poll" runs that Python, and then polls for a step.
@@ -71,17 +75,15 @@ start_holder() {
 	printf '#!/usr/bin/env python3\nimport signal, subprocess\n%s\n%s\n' "${2:-}" \
 		'subprocess.run(["server", "step"], start_new_session=True, timeout=600)' >poll
 	chmod +x poll
-	rm -f ./*.pid
-	CASE=$1
-	background sh -c 'env --default-signal bash -c "$0" & exec sleep 600' \
-		"exec 9>file; \"\$NETFLOCK\" ${TERMS:-} 9 || exit; setsid idle daemon 9>&- & $1; true"
+	FORM=descriptor
+	start bash "setsid idle daemon 9>&- & $1; true"
 }
 
 @test "reset stops the step that a holder polls for, even if that holder is a daemon" {
 	for command in poll 'setsid -f poll; cat never' 'nohup poll >log 2>&1 & cat never'; do
 		start_holder "$command"
 		started daemon step
-		netflock reset -q "$lock"
+		on_lock reset -q
 		assert_survivors daemon
 	done
 }
@@ -95,22 +97,11 @@ start_holder() {
 	server_cont
 }
 
-@test "the system log names what a reset spares only because its shell went on" {
-	needs_preload
-	logger_start
-	LD_PRELOAD=$TOOLS/logshim.so start_holder 'idle step'
-	started daemon step
-	netflock reset -q "$lock"
-	wait_for_line "$LOG" "left running without the lock.* $(<daemon.pid) "
-	assert_survivors daemon
-	logger_end
-}
-
 @test "reset stops a step that a holder starts after its TERM" {
 	TERMS="-k $(lasting 1000)ms" start_holder poll 'signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
 print(subprocess.os.getpid(), file=open("holder.pid", "w"), flush=True); signal.sigwait([signal.SIGTERM])'
 	started daemon holder
-	netflock reset -q "$lock"
-	wait_until test -s step.pid
+	on_lock reset -q
+	running step
 	assert_survivors daemon
 }

@@ -11,9 +11,8 @@ setup() {
 	terms 1500 200 150
 	# A command with a child, a daemon in its own session, and a grandchild whose parent is gone.
 	TREE='sleep 61 & setsid sleep 62 & (setsid sh -c "sleep 63 & sleep 64" & ) ; echo up >>$UP; wait; sleep 65'
-	# The same without a daemon, which an interruption would spare: the command waits for the sessions that it starts.
-	WORK='(sleep 61 &); setsid sleep 62 & setsid sh -c "sleep 63 & sleep 64" & echo up >>$UP; wait; sleep 65'
-	kernel_has_wchan || WORK=${WORK//setsid /} # they would be in doubt
+	# The same without detached processes, which an interruption would spare.
+	WORK='(sleep 61 &); sleep 62 & sh -c "sleep 63 & sleep 64" & echo up >>$UP; wait; sleep 65'
 }
 
 # Start a tree under the lock and set FRONT, KEEPER, COMMAND and BELOW (the command and all below it).
@@ -22,7 +21,6 @@ start() {
 	FRONT=$PID
 	wait_for_line "$UP" up
 	wait_until tree_has 5
-	[[ $* != *"$WORK"* ]] || wait_for_survey # until then, its sessions are in doubt
 	KEEPER=$(keeper_of "$FRONT")
 	COMMAND=$(keeper_of "$KEEPER")
 	BELOW=$(process_tree "$KEEPER" | tail -n +2)
@@ -98,6 +96,26 @@ below_gone_within() {
 	assert_status 137
 	assert_free
 	processes_gone $BELOW
+}
+
+@test "front or command killed: an awaited step in its own session runs on, and keeps the lock" {
+	local victim step
+	for victim in FRONT COMMAND; do
+		: >"$UP"
+		start "$lock" sh -c 'setsid sh -c "echo \$\$ >$UP.$0; exec sleep 66" & '"$WORK" $victim
+		wait_for_line "$UP.$victim" .
+		step=$(<"$UP.$victim")
+		kill -KILL "${!victim}"
+		finish "$FRONT"
+		assert_status 137
+		BELOW=$(grep -vx "$step" <<<"$BELOW")
+		wait_until processes_gone $BELOW
+		try -n "$lock" true
+		assert_status 75
+		kill "$step"
+		wait_until no_keeper
+		assert_free
+	done
 }
 
 @test "front stopped: the lock is held and renewed, and the command's end continues it" {
@@ -204,28 +222,6 @@ crowd() {
 	server_cont
 	assert_status 76
 	assert_between $((LEASE_END - dead / 1000000)) $((-$(stall_ms))) "$TTL" "ms from the last one's death to the lease's end"
-}
-
-@test "server away: a long survey does not delay TERM" {
-	needs_ptrace
-	local keeper tracer
-	terms 3000 1000 150
-	# A survey calls kcmp(2) for each child, since all have /dev/null as their input.
-	# strace slows the walk as well.  With many children, the measured stop time would leave no time for TERM.
-	background "$NETFLOCK" $TERMS "$lock" sh -c \
-		'trap "echo TERM; exit" TERM; for _ in $(seq 20); do sleep 600 & done; echo up; wait'
-	wait_for_line "$OUT" up
-	keeper=$(keeper_of "$PID")
-	strace -qq -o "$UP.trace" -p "$keeper" -e trace=kcmp -e "inject=kcmp:delay_enter=$((TTL * 1000 / 12))" 3>&- 4>&- &
-	tracer=$!
-	wait_for_line "$UP.trace" kcmp
-	kill -STOP "$PID" # else it takes over as soon as the keeper is late by one such call
-	server_stop
-	finish
-	server_cont
-	wait "$tracer" || :
-	assert_status 76
-	assert_equal "$(<"$OUT")" $'up\nTERM' "the command's output"
 }
 
 @test "a command that takes too long to find for its lease: when renewals fail the ttl that would do is named" {

@@ -108,10 +108,10 @@ DETACH_AND_RESET='setsid sh -c "echo \$\$ >\"$FILE.pid\"; \"$NETFLOCK\" reset -q
 	mkfifo "$FILE.go"
 	for _ in 1 2 3; do
 		lock_shell -k 200ms
-		spawn "(read -r _ <\"\$FILE.go\"; exec $DETACH_AND_RESET) 9>&-"
+		spawn "$DETACH_AND_RESET <\"\$FILE.go\" 9>&-"
 		OTHERS=$CHILD
 		wait_for_survey
-		echo >"$FILE.go"
+		: >"$FILE.go"
 		finish "$SH"
 		wait_until runs_sleep "$CHILD"
 		end_others

@@ -12,7 +12,7 @@ setup() {
 	export lock
 	mkfifo go
 	# Start a worker and a daemon, then wait for a line on the fifo.
-	BODY='exec 8<>go; sleep 600 & echo $! >worker; setsid sleep 600 & echo $! >daemon; echo $$ >shell; read -r line <&8; eval "$line"'
+	BODY='exec 8<>go; sleep 600 & echo $! >worker; (setsid sleep 600 & echo $! >daemon); echo $$ >shell; read -r line <&8; eval "$line"'
 }
 
 runs_sleep() { [ "$(cat "/proc/$(cat "$1")/comm")" = sleep ]; }
@@ -102,7 +102,7 @@ assert_survivors() {
 }
 
 @test "a daemon that the signal handler starts has time to leave the session" {
-	start "$NETFLOCK" "$lock" -c "trap 'kill \$!; setsid sleep 600 & echo \$! >daemon; exit 0' TERM; $BODY"
+	start "$NETFLOCK" "$lock" -c "trap 'kill \$(cat daemon); setsid sleep 600 & echo \$! >daemon; exit 0' TERM; $BODY"
 	kill "$PID"
 	finish
 	assert_status 0
@@ -117,14 +117,15 @@ assert_survivors() {
 	assert_survivors daemon
 }
 
-@test "a worker in a session with a terminal, as under sudo, is no daemon" {
+@test "a worker in a session with a terminal, as under sudo, keeps the lock" {
 	background "$NETFLOCK" -k 200ms "$lock" -c 'trap "exit 0" TERM; python3 -c "import pty, sys; pty.spawn(sys.argv[1:])" "$TOOLS/worker" ignore progress & wait'
 	wait_until test -s progress
-	tree=$(process_tree "$PID")
 	kill "$PID"
 	finish
 	assert_status 0
-	processes_gone $tree
+	assert_said_in "$ERR" kept-detached processes="$(named worker) (worker)"
+	lock_is_held
+	kill -KILL "$(named worker)"
 }
 
 @test "the rest gets --signal and the whole of --stop-timeout, while the lease is renewed" {
@@ -167,19 +168,23 @@ assert_survivors() {
 	kill "$(<daemon)"
 	finish
 	assert_status 137
-	assert_said_in "$ERR" awaiting-rest why='has ended, and --wait-all is set' processes="$(<worker) (sleep), $(<daemon) (sleep)"
+	assert_said_in "$ERR" awaiting-rest why='has ended, and --wait-all is set' processes="$(<daemon) (sleep), $(<worker) (sleep)"
 	assert_free
 }
 
 # bats test_tags=long
-@test "none of a thousand parallel steps in their own sessions is taken for a daemon" {
+@test "the last of a thousand parallel steps in their own sessions still keeps the lock" {
+	local steps
 	background "$NETFLOCK" "$lock" -c 'for _ in $(seq 1000); do setsid sleep 600 & echo $! >>steps; done; echo up; wait'
 	wait_for_line "$OUT" up
 	wait_for_survey
 	kill "$PID"
 	finish
 	assert_status 143
-	assert_equal "$(ps -o pid= -p "$(paste -sd, steps)")" "" survivors
+	mapfile -t steps <steps
+	kill "${steps[@]:0:999}"
+	wait_until eval 'netflock status "$lock" | grep -q "kept for ${steps[999]} (sleep)$"'
+	kill "${steps[999]}"
 }
 
 @test "kill -9 of netflock leaves daemons, unless --kill-all or --wait-all makes them part of the job" {
@@ -197,7 +202,7 @@ assert_survivors() {
 	start "$NETFLOCK" --kill-all "$lock" -c "$BODY"
 	continue_with 'exit 1'
 	finish
-	assert_said_in "$ERR" stopped-rest why='has ended, and --kill-all is set' processes="$(<worker) (sleep), $(<daemon) (sleep)"
+	assert_said_in "$ERR" stopped-rest why='has ended, and --kill-all is set' processes="$(<daemon) (sleep), $(<worker) (sleep)"
 	assert_survivors
 	start "$NETFLOCK" "$lock" -c "$BODY"
 	netflock reset "$lock"
@@ -320,7 +325,7 @@ start_steps_and_die() {
 	for CASE in 130 143; do
 		rm -f worker daemon
 		background "${UNREAPED[@]}" sh -c 'exec 9>file; "$NETFLOCK" '"$TERMS"' --name "$lock" 9 || exit; echo $$ >shell
-			trap "exit $0" TERM; (nohup env --default-signal=HUP sleep 600 9>&- & echo $! >daemon)
+			trap "exit $0" TERM; (nohup sleep 600 9>&- & echo $! >daemon)
 			sleep 600 9>&- & echo $! >worker; wait' "$CASE"
 		wait_until runs_sleep worker
 		wait_for_survey
@@ -361,17 +366,16 @@ start_steps_and_die() {
 	kill -KILL "$(<shell)"
 	finish
 	assert_status 137
-	assert_equal "$(<"$ERR")" "flock: $lock: the job was interrupted; stopped $(<worker) (sleep)
-flock: $lock: left running without the lock, since the job did not seem to wait for it: $(<daemon) (sleep)"
+	assert_equal "$(<"$ERR")" "flock: $lock: the job was interrupted; stopped $(<worker) (sleep)"
 	kill -KILL "$(<worker)"
 	wait "$tracer"
 	assert_survivors daemon
 }
 
-@test "the link names what it spares, although it is slow to report its command's end" {
+@test "the link names what keeps its lock, although it is slow to report its command's end" {
 	ln -s "$NETFLOCK" flock
 	lock=$(realpath .)/file
-	start ./flock -o file sh -c "$BODY"
+	start ./flock -o file sh -c "${BODY/(setsid sleep 600 & echo \$! >daemon)/setsid sleep 600 \& echo \$! >daemon}"
 	kill -STOP "$PID"
 	wait_until is_stopped "$PID"
 	kill -KILL "$(<shell)"
@@ -380,8 +384,9 @@ flock: $lock: left running without the lock, since the job did not seem to wait 
 	kill -CONT "$PID"
 	finish
 	assert_status 137
-	assert_matches "$(<"$ERR")" "left running without the lock, .*: $(<daemon) \(sleep\)"
-	assert_survivors daemon
+	assert_matches "$(<"$ERR")" "keeping the lock for $(<daemon) \(sleep\), which may still be at work"
+	kill "$(<daemon)"
+	assert_survivors
 }
 
 @test "a killed script leaves the next stage of its pipeline alone" {
@@ -404,20 +409,6 @@ stage.wait()'
 	finish
 	assert_status 0
 	kill "$(<daemon)"
-}
-
-@test "a step in its own session is stopped even if its parent died long before the script" {
-	terms 1200
-	background "${UNREAPED[@]}" sh -c '"$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock" || exit
-		echo $$ >shell; sh -c "echo \$\$ >parent; setsid sleep 600 & echo \$! >worker; wait"; sleep 600'
-	wait_until runs_sleep worker
-	for _ in 1 2 3; do wait_for_renewal; done
-	kill -KILL "$(<parent)"
-	for _ in 1 2 3; do wait_for_renewal; done
-	kill -KILL "$(<shell)"
-	wait_until assert_free
-	process_gone "$(<worker)"
-	kill "$PID"
 }
 
 @test "the link's command is interrupted if it exits after the signal that has ended flock" {

@@ -16,13 +16,14 @@ setup() {
 	chmod +x step pause
 	REFUSED=(pidfd_info process_events)
 	ACQUIRE='"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null'
+	DESCRIPTOR='exec 9>file; "$NETFLOCK" --name "$lock" 9'
 }
 
 # start SHELL TEXT: a script that holds the lock.
 start() {
-	CASE="$*"
+	CASE="$ACQUIRE; $*"
 	rm -f pid locked
-	background setsid env "${SIGNALS---default-signal}" "$TOOLS/refuse" ENOSYS "${REFUSED[@]}" -- \
+	background setsid env --default-signal "$TOOLS/refuse" ENOSYS "${REFUSED[@]}" -- \
 		"$1" -c "exec 8<>go; $ACQUIRE || exit; : >locked; $2"$'\ntrue'
 	wait_for_file locked
 }
@@ -62,14 +63,11 @@ assert_lock_is() {
 	pkill -KILL -s "$PID" || :
 	wait_until no_keeper
 	assert_free
+	[ "$1" = kept ] || assert_equal "$(<"$ERR")" '' "$CASE: stderr"
 }
 
 @test "without an exit status, a killed script's step keeps the lock" {
-	start_seen sh 'step'
-	unseen kill_script
-	assert_lock_is kept
-	for text in 'x=$(step)' 'x=$(setsid step </dev/null)' 'while read -r _; do :; done < <(step)' \
-		'step & while kill -0 $!; do sleep 600; done' 'pause & step & wait'; do
+	for text in 'step' 'x=$(step)' 'step & wait'; do
 		start_seen bash "$text"
 		unseen kill_script
 		assert_lock_is kept
@@ -77,93 +75,79 @@ assert_lock_is() {
 }
 
 @test "so does a step that the keeper has never seen" {
-	for text in 'step' 'x=$(step; true)' 'read -r _ < <(step)' 'step | cat' 'step <<<input' 'timeout 600 step'; do
-		[[ $text != timeout* ]] || REFUSED+=(kcmp)
+	for text in 'step' 'timeout 600 step'; do
 		start bash "read -r _ <&8; $text"
 		unseen go_on_and_die
 		assert_lock_is kept
 	done
 }
 
-# bats test_tags=long
-@test "so does a step that has closed the descriptor" {
-	ACQUIRE='exec 9>file; "$NETFLOCK" --name "$lock" 9'
-	start_seen sh 'x=$(step)'
-	unseen kill_script
-	assert_lock_is kept
-}
-
-# bats test_tags=long
-@test "without an exit status, a script that ends by itself frees the lock, and its background process lives" {
-	for shell in sh bash; do
-		for text in 'step & pause' 'pause & p=$!; step & wait $p' 'pause & p=$!; (step; true) & wait $p'; do
-			start_seen "$shell" "$text"
+@test "without an exit status, a script's service frees the lock silently, and a plain background process keeps it" {
+	local verdict text
+	for ACQUIRE in "$ACQUIRE" "$DESCRIPTOR"; do
+		while read -r verdict text; do
+			start sh "read -r _ <&8; $text"
 			unseen go_on_and_exit
-			assert_lock_is free
-		done
+			assert_lock_is "$verdict"
+		done <<-'EOF'
+			free nohup step >log 2>&1 &
+			free setsid step &
+			free setsid -f step
+			kept step &
+		EOF
 	done
 }
 
-# bats test_tags=long
-@test "so does one that starts it as its last act, also where kcmp is refused" {
-	for refused in pidfd_info kcmp; do
-		REFUSED+=("$refused")
-		for text in 'step &' 'true & step &' '{ step; true; } &' 'setsid -f step' 'set -m; step &' 'exec > >(cat); step &'; do
-			start bash "read -r _ <&8; $text"
-			unseen go_on_and_exit
-			assert_lock_is free
-		done
-	done
-}
-
-# bats test_tags=long
-@test "both hold if the script was itself started in the background" {
-	SIGNALS=--ignore-signal=INT,QUIT
-	for shell in sh bash zsh; do
-		start_seen $shell 'pause & p=$!; step & wait $p'
+@test "a service also frees it if the keeper has seen it with the script, or if it has not yet detached when that ends" {
+	for ACQUIRE in "$ACQUIRE" "$DESCRIPTOR"; do
+		start_seen sh 'nohup step >log 2>&1 & pause'
 		unseen go_on_and_exit
 		assert_lock_is free
-		start $shell 'read -r _ <&8; x=$(step)'
-		unseen go_on_and_die
-		assert_lock_is kept
+		start bash 'nohup step >log 2>&1 &'
+		finish
+		wait_until step_runs
+		wait_until no_keeper
+		assert_lock_is free
 	done
 }
 
 the_sentry() { named group-signals; }
 no_sentry() { [ -z "$(the_sentry)" ]; }
-# The step survives the signal, as it would during a long cleanup.
-STUBBORN='(trap "" INT TERM HUP QUIT; exec step)'
+# This step has detached, so only a signal to the group makes it keep the lock.
+DETACHED='setsid step'
 # signal_group SIGNAL: the script's other children end with it.
 signal_group() {
 	kill "-$1" -- "-$PID"
 	finish
 }
 
-@test "a signal to the script's group leaves the lock with a background step, though its siblings have ended" {
+@test "after a signal to the script's group, a detached step keeps the lock too" {
 	while read -r shell signal text; do
 		start_seen "$shell" "$text"
 		unseen signal_group "$signal"
 		assert_lock_is kept
 	done <<-EOF
 		bash INT step & while kill -0 \$!; do sleep 600; done
-		sh QUIT ulimit -c 0; step & while kill -0 \$!; do sleep 600; done
-		sh TERM pause & $STUBBORN & wait
-		bash TERM trap 'exit 143' TERM; pause & $STUBBORN & wait
-		sh KILL pause & timeout 600 step & wait
+		sh QUIT ulimit -c 0; $DETACHED & wait
+		sh TERM $DETACHED & wait
+		bash TERM trap 'exit 143' TERM; $DETACHED & wait
+		sh KILL $DETACHED & wait
 	EOF
 }
 
 # bats test_tags=long
 @test "so it does with a descriptor, with flock -F, and if netflock ran in another group" {
 	ln -s "$NETFLOCK" flock
-	for ACQUIRE in "timeout 600 $ACQUIRE" 'exec 9>file; "$NETFLOCK" --name "$lock" 9'; do
-		start_seen sh "pause & $STUBBORN & wait"
+	for ACQUIRE in "timeout 600 $ACQUIRE" "$DESCRIPTOR"; do
+		start_seen sh "$DETACHED; true"
 		unseen signal_group TERM
 		assert_lock_is kept
 	done
 	lock=$(realpath .)/file ACQUIRE=:
-	echo "pause & $STUBBORN 3>&- 4>&- 5>&- 6>&- & wait" >job
+	echo "$DETACHED 3>&- 4>&- 5>&- 6>&-; true" >job
 	start_seen sh 'exec ./flock -F file sh job'
+	pause 300 # this keeper also polls, which looks like a survey until one is due
+	wait_for_survey
 	unseen signal_group TERM
 	assert_lock_is kept
 }
@@ -174,7 +158,7 @@ go_on_and_get_signal() {
 }
 
 @test "so it does for a step that the keeper has never seen, even if the sentry has not run since" {
-	start sh "read -r _ <&8; $STUBBORN & wait"
+	start sh "read -r _ <&8; $DETACHED & wait"
 	wait_until eval '! no_sentry'
 	kill -STOP "$(the_sentry)"
 	unseen go_on_and_get_signal
@@ -195,7 +179,7 @@ signal_script_then_group() {
 
 # bats test_tags=long
 @test "so it does if the script dies before its group is signalled, as under timeout" {
-	echo "echo \$\$ >script; $ACQUIRE; pause & $STUBBORN & wait" >job
+	echo "echo \$\$ >script; $ACQUIRE; $DETACHED & wait" >job
 	ACQUIRE=:
 	start_seen sh 'exec timeout 600 sh job'
 	unseen signal_script_then_group
@@ -204,7 +188,7 @@ signal_script_then_group() {
 
 # bats test_tags=long
 @test "a signal that the script ignores, or that stops no job, is no interruption" {
-	start_seen sh 'trap "" INT; trap : HUP USR1; (trap "" HUP USR1; exec step) & until read -r _ <&8; do :; done'
+	start_seen sh 'trap "" INT; trap : HUP USR1; setsid step & until read -r _ <&8; do :; done'
 	for signal in INT HUP USR1 WINCH TSTP CONT; do kill "-$signal" -- "-$PID"; done
 	unseen go_on_and_exit
 	assert_lock_is free
@@ -218,7 +202,7 @@ exit_and_get_signal() {
 
 # bats test_tags=long
 @test "nor is a signal after the script's end" {
-	start_seen sh "$STUBBORN & pause"
+	start_seen sh "$DETACHED & pause"
 	unseen exit_and_get_signal
 	assert_lock_is free
 }
@@ -233,7 +217,7 @@ exit_and_get_signal() {
 	finish
 	wait_until no_keeper
 	wait_until no_sentry
-	start_seen sh '"$NETFLOCK" acquire --pid $$ "$lock.2" >/dev/null; pause & step & wait'
+	start_seen sh '"$NETFLOCK" acquire --pid $$ "$lock.2" >/dev/null; step & wait'
 	# shellcheck disable=SC2046
 	kill -STOP $(the_sentry)
 	signal_group TERM
@@ -246,9 +230,9 @@ has_process_events() { is_root && grep -qs cn_proc /proc/net/connector && [ "$(r
 
 @test "with the kernel's process events, a killed script's step is stopped; without them it keeps the lock" {
 	if has_process_events; then REFUSED=(pidfd_info); fi
-	start_seen sh 'pause & p=$!; step & wait $p'
+	start_seen sh 'step & pause'
 	unseen go_on_and_exit
-	assert_lock_is free
+	if has_process_events; then assert_lock_is free; else assert_lock_is kept; fi
 	start_seen sh 'x=$(step)'
 	unseen kill_script
 	if has_process_events; then

@@ -57,7 +57,7 @@ assert_doctor_repeats_it() { assert_equal "$(findings | head -n 1)" "warning ${s
 }
 
 @test "nothing is said about calls that netflock works without" {
-	refuse ENOSYS close_range inotify_init1 kcmp pidfd_info process_events ptrace fchmod uname
+	refuse ENOSYS close_range inotify_init1 pidfd_info process_events ptrace fchmod uname
 	assert_work_silently command script descriptor link 'command --keep-output 1k'
 	assert_equal "$(findings)" ''
 }
@@ -122,18 +122,6 @@ assert_doctor_repeats_it() { assert_equal "$(findings | head -n 1)" "warning ${s
 	assert_doctor_repeats_it
 }
 
-@test "a script is warned if its end can neither be learned nor inferred" {
-	needs_namespaces
-	for file in /wchan /children; do
-		HOST=(unshare --pid --fork --mount-proc sh -c '"$@" && "$NETFLOCK" "$lock" true' -)
-		refuse ENOSYS pidfd_info
-		hide $file
-		assert_work_silently command 'script -q'
-		assert_warns script 'may outlive the lock$'
-		assert_doctor_repeats_it
-	done
-}
-
 @test "without /proc, a script is warned like a command" {
 	needs_namespaces
 	needs_preload # sanitizers need /proc
@@ -159,7 +147,7 @@ assert_doctor_repeats_it() { assert_equal "$(findings | head -n 1)" "warning ${s
 
 @test "the keeper has its own session, or else its own process group" {
 	leads() { [ "$(ps -o "$1=" -p "$2")" -eq "$2" ]; }
-	for words in 'sid kcmp' 'pgid setsid'; do
+	for words in 'sid uname' 'pgid setsid'; do
 		background "$TOOLS/refuse" EPERM "${words#* }" -- "$NETFLOCK" "$lock" sh -c 'echo up; exec sleep 600'
 		wait_for_line "$OUT" up
 		wait_until leads "${words% *}" "$(the_keeper)"
@@ -178,9 +166,6 @@ gaps() { "${HOST[@]}" "$NETFLOCK" doctor --json | jq -r '.[] | select(.check == 
 		mount --bind stat /proc/$$/stat && mount --bind environ /proc/$$/environ && exec "$@"' -)
 	assert_equal "$(gaps)" "/proc does not show ignored signals: an interruption can stop a service that was started with nohup; start services with 'setsid -f'
 /proc/PID/environ is readable for all users: --scrub-env may not hide a password; keep it in a file"
-	HOST=()
-	hide /wchan
-	assert_matches "$(gaps | tail -n 1)" '^/proc does not show what a process waits for: .*; use --kill-all if the job starts no service$'
 }
 
 @test "if the mode of a pipe is fixed, the output takes a FIFO in /tmp if need be, or else root is warned" {

@@ -1,99 +1,142 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor
-# for each FORM: file script descriptor link command
-# The races of unit/run/members/scenes.h, with real processes.
-# shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
+# suite: tier=ci area=supervisor
+# Processes that detach or lose their parent at about the time of an interruption, and programs under other names.
+# shellcheck disable=SC2034,SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
 load ../common
 load ../process
 load ../bystanders
 
-# next_task_and_die [worker]: with that word, the worker dies too.
-next_task_and_die() {
-	local victims
-	victims=$(pgrep -P "$(<shell)")
-	: >go
-	wait_until test -s a.pid
-	victims+=${1:+ $(pgrep -P "$victims")}
-	interrupt TERM
-	for pid in $victims; do
-		kill -KILL "$pid"
-		wait_until process_gone "$pid"
-	done
-	wait_until process_gone "$(<shell)"
+# flock -o is missing, because a signal to its group ends flock, which releases the lock beside the job's trap.
+TRAPPING_FORMS=(command file script descriptor link link-F)
+FORMS=("${TRAPPING_FORMS[@]}" link-o)
+
+# start_late SHELL JOB: the keeper has seen the shell, and JOB runs after "go_on".
+start_late() {
+	start "$1" "read -r _ <go; $2"
+	started
+}
+# go_on NAME SIGNAL TARGET: interrupt the job as soon as that process runs.
+go_on() {
+	echo >go
+	running "$1"
+	interrupt "$2" "$3"
 }
 
-@test "a forked worker that the keeper has never seen keeps the lock, and so does its task" {
-	for victim in '' worker; do
-		start bash "trap : EXIT; playbook 'cat go' 'idle a'"
-		wait_until eval '[ "$(named cat)" ]'
-		wait_for_survey
-		unseen next_task_and_die $victim
-		assert_in_doubt a
+@test "a service that setsid -f has started just before a signal to netflock alone has left" {
+	for FORM in command file; do
+		start_late dash 'setsid -f idle service; idle step; true'
+		unseen go_on step TERM call
+		assert_survivors service
 	done
 }
 
-# slow_to_die [worker]: a dying process has no streams any more while the kernel closes its inotify instances.
-slow_to_die() {
+@test "a detached step that has started just before a signal to netflock alone keeps the lock" {
+	for FORM in command file; do
+		start_late dash 'setsid idle step; true'
+		unseen go_on step TERM call
+		assert_kept_for step
+		assert_survivors
+	done
+}
+
+go_on_and_die() {
+	go_on "$@"
+	shell_ends
+}
+
+@test "a detached step that has started just before a signal to the group keeps the lock" {
+	for FORM in "${FORMS[@]}"; do
+		start_late dash 'setsid idle step; true'
+		unseen go_on_and_die step TERM group
+		assert_kept_for step
+		assert_survivors
+	done
+}
+
+# bats test_tags=long
+@test "if only the shell is signalled, a new step keeps the lock, and so does the service of its EXIT trap" {
+	for FORM in "${FORMS[@]}"; do
+		start_late bash 'trap "setsid -f idle service" EXIT; setsid idle step; true'
+		unseen go_on_and_die step TERM shell
+		running service
+		assert_kept_for step service
+		assert_survivors
+	done
+}
+
+# The step's parent dies of the signal, and the script's trap then lasts for several surveys.
+LONG_TRAP='trap "echo $$ >trap.pid; read -r _ <go; exit 1" TERM'
+enter_trap() {
+	go_on step TERM group
+	running trap
+}
+assert_kept_after_trap() {
+	started trap
+	echo >go
+	assert_kept_for step
+	assert_survivors
+}
+
+@test "a detached step keeps the lock if its parent dies of a signal to the group, and the script runs a long trap" {
+	for FORM in "${TRAPPING_FORMS[@]}"; do
+		start dash "$LONG_TRAP; sh -c 'setsid idle step; true'"
+		started step
+		interrupt TERM group
+		assert_kept_after_trap
+	done
+}
+
+@test "so it does if the keeper has never seen it with its parent" {
+	for FORM in "${TRAPPING_FORMS[@]}"; do
+		start_late dash "$LONG_TRAP; sh -c 'setsid idle step; true'"
+		unseen enter_trap
+		assert_kept_after_trap
+	done
+}
+
+# A dying process still has its children while the kernel closes its inotify instances.
+# bats test_tags=long
+@test "a detached worker keeps the lock although its parent is slow to die" {
 	cat >slow.py <<-'EOF'
-		import ctypes, os, sys, time
-		if sys.argv[1:] and os.fork() == 0:
+		import ctypes, os, time
+		if os.fork() == 0:
 		    os.setsid()
-		    os.dup2(os.open(os.devnull, os.O_RDWR), 0)
-		    print(os.getpid(), file=open("a.pid", "w"), flush=True)
+		    os.closerange(3, 10)
+		    print(os.getpid(), file=open("worker.pid", "w"), flush=True)
 		else:
 		    libc = ctypes.CDLL(None)
 		    for _ in range(10):
 		        libc.inotify_add_watch(libc.inotify_init(), b"never", 1)
-		    print(os.getpid(), file=open("b.pid", "w"), flush=True)
+		    print(os.getpid(), file=open("parent.pid", "w"), flush=True)
 		time.sleep(600)
 	EOF
-	echo python3 slow.py "$@"
+	for FORM in "${FORMS[@]}"; do
+		start dash 'python3 slow.py; true'
+		started worker parent
+		interrupt TERM group
+		assert_kept_for worker
+		assert_survivors
+	done
 }
 
-@test "a worker keeps the lock although its parent is slow to die" {
-	start dash "$(slow_to_die worker); true"
-	started a b
-	interrupt KILL
-	assert_in_doubt a
-}
-
-has_no_memory() { [ -z "$(tr -d '\0' <"/proc/$1/cmdline")" ]; }
-next_task_and_die_slowly() {
-	next_task_and_die ''
-	kill -KILL "$(<b.pid)"
-	wait_until has_no_memory "$(<b.pid)"
-}
-
-# While the kernel frees its memory, a dying process has no stack, but still has its streams.
-@test "a task is not spared because its worker is slow to die" {
-	cat >slow.py <<-'EOF'
-		import mmap, os, subprocess
-		for task, pages in (["cat", "go"], 1), (["idle", "a"], 100000):
-		    if os.fork() == 0:
-		        os.setsid()
-		        os.dup2(os.open(os.devnull, os.O_RDWR), 0)
-		        memory = mmap.mmap(-1, pages * 4096, mmap.MAP_SHARED | mmap.MAP_POPULATE)
-		        print(os.getpid(), file=open("b.pid", "w"), flush=True)
-		        os._exit(subprocess.call(task, stdout=subprocess.PIPE))
-		    os.wait()
+@test "renaming a program changes nothing" {
+	local follower session hangup
+	mkdir renamed
+	while read -r follower session hangup; do
+		cp "$(command -v tail)" "renamed/$follower"
+		cp "$(command -v setsid)" "renamed/$session"
+		cp "$(command -v nohup)" "renamed/$hangup"
+		start dash "renamed/$session -f idle a; renamed/$session idle b & renamed/$hangup idle c &
+			sh -c 'echo \$\$ >d.pid; exec renamed/$follower -f /dev/null'; true"
+		started a b c d
+		interrupt TERM
+		assert_kept_for b c
+		assert_survivors a
+	done <<-'EOF'
+		tail    setsid nohup
+		follow  first  second
+		sleep   nohup  setsid
+		timeout bash   tail
 	EOF
-	start dash 'python3 slow.py; true'
-	wait_until eval '[ "$(named cat)" ]'
-	wait_for_survey
-	unseen next_task_and_die_slowly
-	# It is stopped only if the keeper still finds the worker.
-	wait_until is_gone_or_kept_for a
-	kill -KILL "$(<a.pid)" || process_gone "$(<a.pid)"
-	assert_survivors
-}
-
-@test "a service does not pass for the parallel step of a sibling that is slow to die" {
-	start dash "setsid idle a & setsid $(slow_to_die) >log & wait \$!; tail -f /dev/null"
-	started a b
-	kill "$(<b.pid)"
-	wait_until eval '[ "$(named tail)" ]'
-	wait_for_survey
-	interrupt KILL
-	assert_in_doubt_unless_closed a
 }

@@ -41,8 +41,8 @@ has_sentry() { pgrep -s "$PID" -r S -x group-signals >/dev/null; }
 }
 
 @test "the keeper of a file lock receives its reset, even if TERM is ignored" {
-	SIGNAL=HUP leave_in_doubt env --ignore-signal=TERM "${SANDBOXED[@]:2}" -u "file:$PWD" -k 0 "$lock"
-	! process_gone "$SURVIVOR" || fail "there is no process in doubt"
+	SIGNAL=HUP leave_detached env --ignore-signal=TERM "${SANDBOXED[@]:2}" -u "file:$PWD" -k 0 "$lock"
+	! process_gone "$SURVIVOR" || fail "the detached process was stopped"
 	try reset -u "file:$PWD" "$lock"
 	wait_until process_gone "$SURVIVOR"
 }
@@ -136,12 +136,13 @@ print(os.getpid(), flush=True)' >step.py
 	assert_equal "$(grep -i stopped "$ERR" | grep -o python3 | wc -l)" 1 "$(<"$ERR"); processes named"
 }
 
-@test "a detached step does not outlive the lock of an interrupted job" {
+@test "a detached step keeps the lock of an interrupted job" {
 	background "${SANDBOXED[@]}" "$lock" sh -c 'setsid sh -c "echo \$\$; exec sleep 600"; true'
 	wait_for_line "$OUT" .
 	kill "$PID"
 	assert_ends_with 143
-	lock_is_held || process_gone "$(<"$OUT")"
+	lock_is_held
+	! process_gone "$(<"$OUT")" || fail "the step was stopped"
 	try reset "$lock"
 	wait_until lock_is_free
 	process_gone "$(<"$OUT")"

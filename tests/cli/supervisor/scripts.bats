@@ -74,6 +74,14 @@ let_go() { : >"$S.go"; }
 	wait_until none_of_ours
 }
 
+# An O_PATH descriptor only names its file.
+open_files() {
+	local fd
+	for fd in "/proc/$1/fd/"*; do
+		grep -qE '^flags:.01[0-7]{7}$' "${fd/\/fd\///fdinfo/}" || readlink "$fd"
+	done
+}
+
 @test "the keeper: none of the script's descriptors, a session of its own, no terminal, the root directory, no child of the script" {
 	local pid
 	mkfifo "$S.pipe"
@@ -94,7 +102,7 @@ let_go() { : >"$S.go"; }
 	for pid in $(ours); do
 		# Of a process that must not be dumped only root sees that.
 		if [ -r "/proc/$pid/fd" ] && ls "/proc/$pid/fd" >/dev/null 2>&1; then
-			assert_equal "$(readlink /proc/$pid/fd/* | grep -vxE '/dev/null|/proc|(socket|pipe):.*|anon_inode:.*')" "" "descriptors of $pid"
+			assert_equal "$(open_files "$pid" | grep -vxE '/dev/null|/proc|(socket|pipe):.*|anon_inode:.*')" "" "descriptors of $pid"
 			assert_equal "$(readlink /proc/$pid/fd/[012] | sort -u)" /dev/null "standard streams of $pid"
 			assert_equal "$(readlink /proc/$pid/cwd)" / "directory of $pid"
 		fi
@@ -490,7 +498,7 @@ end_idle() {
 	end_idle
 }
 
-@test "a keeper that searches the host for holders of a descriptor is not preempted for that" {
+@test "a keeper that searches the host for holders of a descriptor is not replaced for that" {
 	# The search takes 20 ms for each of the first 25 processes, and logs who searches.
 	cat >"$S.c" <<-'END'
 		#include <fcntl.h>
@@ -523,8 +531,7 @@ end_idle() {
 	"$NETFLOCK" reset -q "$lock"
 	finish "$PID"
 	assert_status 137
-	# A stall of the host is a reason to preempt it.
-	assert_between "$(sort -u "$EXAMINED" | wc -l)" 1 $(($(stall_ms) < 100 ? 1 : 2)) "processes that have searched"
+	assert_equal "$(sort -u "$EXAMINED" | wc -l)" 1 "processes that have searched"
 	wait_until none_of_ours
 	end_idle
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor
-# A lock that is kept for a process in doubt.  cli/bystanders has which processes those are, and contract/doubt the backends.
+# A lock that is kept for a detached process.  cli/bystanders has which processes those are, and contract/kept the backends.
 # shellcheck disable=SC2154,SC2016,SC2086,SC2030,SC2031,SC2034  # the helpers set variables; inner shells expand their words
 load ../common
 load ../process
@@ -26,7 +26,7 @@ end_survivor() {
 
 @test "status names the process and the remedies, and the run is recorded with its output when it has ended" {
 	for mode in -x -s; do
-		leave_in_doubt "$NETFLOCK" $mode --keep-output 1k "$lock"
+		leave_detached "$NETFLOCK" $mode --keep-output 1k "$lock"
 		wait_until is_named
 		assert_kept
 		try status "$lock"
@@ -44,7 +44,7 @@ end_survivor() {
 	mkfifo pipe
 	background cat pipe
 	local reader=$PID
-	leave_in_doubt sh -c 'exec "$@" 2>pipe 5>pipe' sh "$NETFLOCK" "$lock"
+	leave_detached sh -c 'exec "$@" 2>pipe 5>pipe' sh "$NETFLOCK" "$lock"
 	wait_until process_gone "$reader"
 	end_survivor
 }
@@ -52,14 +52,14 @@ end_survivor() {
 @test "the system log has what happens after the call has returned or was killed" {
 	logger_start
 	local logging=("ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0" "LD_PRELOAD=$TOOLS/logshim.so" "$NETFLOCK")
-	SIGNAL=KILL leave_in_doubt "${logging[@]}" "$lock"
+	SIGNAL=KILL leave_detached "${logging[@]}" "$lock"
 	wait_for_line "$LOG" "netflock was killed; keeping the lock for $SURVIVOR "
 	netflock reset -q "$lock"
 	wait_for_line "$LOG" "was reset.*; stopped $SURVIVOR "
 	wait_until no_keeper
 	terms 1200
 	for way in "netflock reset -q --now $lock" server_stop; do
-		leave_in_doubt "${logging[@]}" $TERMS "$lock"
+		leave_detached "${logging[@]}" $TERMS "$lock"
 		$way
 		wait_for_line "$LOG" "$(BEGINS='' sentence abandoned processes="$SURVIVOR (sleep)")"
 		wait_until no_keeper
@@ -72,10 +72,10 @@ end_survivor() {
 @test "--max-runtime ends with the call, but stops all of a job that still runs" {
 	local limit
 	limit=$(lasting 3000)ms
-	leave_in_doubt "$NETFLOCK" --max-runtime "$limit" "$lock"
+	leave_detached "$NETFLOCK" --max-runtime "$limit" "$lock"
 	assert_status 143
 	# This call also waits out the limit of the first.
-	try --max-runtime "$limit" "$lock.2" -c "$DOUBTFUL_JOB"
+	try --max-runtime "$limit" "$lock.2" -c "$DETACHING_JOB"
 	assert_status 124
 	process_gone "$output"
 	assert_free "$lock.2"
@@ -84,7 +84,7 @@ end_survivor() {
 }
 
 @test "both locks of a nested job are kept" {
-	leave_in_doubt "$NETFLOCK" "$lock" sh -c '"$@"; true' sh "$NETFLOCK" "$lock.2"
+	leave_detached "$NETFLOCK" "$lock" sh -c '"$@"; true' sh "$NETFLOCK" "$lock.2"
 	for name in "$lock" "$lock.2"; do
 		wait_until is_named "$name"
 		assert_kept "$name"
@@ -95,7 +95,7 @@ end_survivor() {
 }
 
 @test "a script's lock is still kept after its keeper was replaced" {
-	leave_in_doubt sh -c '"$NETFLOCK" acquire --pid $$ "$0" >/dev/null && exec "$@"' "$lock"
+	leave_detached sh -c '"$NETFLOCK" acquire --pid $$ "$0" >/dev/null && exec "$@"' "$lock"
 	wait_until is_named
 	assert_kept
 	local keeper
@@ -109,7 +109,7 @@ end_survivor() {
 	wait_until no_keeper
 }
 
-SELF_KILLING='setsid sleep 600 & timeout 1 tail -f /dev/null; kill -KILL $$'
+SELF_KILLING='setsid sleep 600 & sleep 1; kill -KILL $$'
 
 @test "as process 1, netflock stops the process and releases the lock, because nothing outlives it" {
 	needs_namespaces
@@ -126,27 +126,4 @@ SELF_KILLING='setsid sleep 600 & timeout 1 tail -f /dev/null; kill -KILL $$'
 		"$SELF_KILLING"
 	assert_status 0
 	assert_output_matches 'kept for [0-9]+ .sleep'
-}
-
-@test "a process that is spared because its shell went on is named, and a plain daemon is not" {
-	DOUBTFUL_JOB='setsid -f sh -c "echo \$\$ >daemon; exec sleep 600"; nohup sleep 600 >log 2>&1 & echo $!; cat fifo'
-	mkfifo fifo
-	leave_in_doubt "$NETFLOCK" "$lock"
-	assert_said_in "$ERR" presumed processes="$SURVIVOR (sleep)"
-	assert_free
-	kill "$(<daemon)"
-	end_survivor
-}
-
-@test "a job that succeeds despite a timeout keeps the lock for its step, and prints nothing" {
-	background "$NETFLOCK" "$lock" -c 'timeout 600 sh -c "(trap \"\" TERM; exec sleep 600) & echo \$!; wait"; true'
-	wait_for_line "$OUT" .
-	SURVIVOR=$(<"$OUT")
-	wait_for_survey
-	kill -ALRM "$(named timeout)"
-	finish
-	assert_equal "$status $(<"$ERR")" "0 "
-	wait_until is_named
-	kill -KILL "$SURVIVOR"
-	wait_until no_keeper
 }

@@ -32,7 +32,7 @@ assert_no_failure() {
 @test "an interrupted job fails the check while its lock is kept, and is recorded once" {
 	for mode in -x -s; do
 		lock+=$mode
-		leave_in_doubt "$NETFLOCK" $mode --ttl 1h --schedule @yearly "$lock"
+		leave_detached "$NETFLOCK" $mode --ttl 1h --schedule @yearly "$lock"
 		returned=${EPOCHREALTIME/./}
 		wait_until has_failed
 		assert_took $(((${EPOCHREALTIME/./} - returned) / 1000)) 0 5000 # the next regular renewal is 10 s away
@@ -55,7 +55,7 @@ assert_no_failure() {
 
 @test "a job without a schedule shows the failure too, even if netflock was killed" {
 	netflock "$lock" true
-	SIGNAL=KILL leave_in_doubt "$NETFLOCK" --once-per 1h --with "$lock.2" "$lock"
+	SIGNAL=KILL leave_detached "$NETFLOCK" --once-per 1h --with "$lock.2" "$lock"
 	wait_until has_failed
 	assert_job 'failure 137 1 1 0'
 	assert_equal "$(job .last_result "$lock.2")" null
@@ -64,7 +64,7 @@ assert_no_failure() {
 }
 
 @test "a later success of a shared job ends the alarm" {
-	leave_in_doubt "$NETFLOCK" -s --schedule @yearly "$lock"
+	leave_detached "$NETFLOCK" -s --schedule @yearly "$lock"
 	wait_until has_failed
 	netflock -s "$lock" true
 	netflock status --check "$lock"
@@ -73,7 +73,7 @@ assert_no_failure() {
 
 check_reset_by_release() { # COMMIT
 	use_release "$1"
-	leave_in_doubt "$NETFLOCK" --schedule @yearly "$lock"
+	leave_detached "$NETFLOCK" --schedule @yearly "$lock"
 	wait_until has_failed
 	old is_named
 	old netflock reset -q -w "$PATIENCE" "$lock"
@@ -89,32 +89,20 @@ check_reset_by_release() { # COMMIT
 # bats test_tags=long
 @test "1.4.0 reads and resets a lock that is kept after a failure" { check_reset_by_release 2378856f; }
 
-# outlive_timeout ARG...: run netflock, whose job is "sh timed STATUS", and let the step outlive its timeout.
-outlive_timeout() {
-	echo 'timeout 600 sh -c "(trap \"\" TERM; exec sleep 600) & echo \$! >step; wait" >/dev/null 2>&1; exit $1' >timed
-	background "$NETFLOCK" "$@"
+@test "a tolerated status raises no alarm" {
+	printf '%s\n' 'MAILTO=""' "HOME=$PWD" \
+		'* * * * * timeout 600 sh -c "(trap \"\" TERM; exec sleep 600) & echo \$! >step; wait" >/dev/null 2>&1' >jobs.cron
+	background "$NETFLOCK" --crontab jobs.cron --as-cron -x "$lock"
 	wait_until test -s step
 	SURVIVOR=$(<step)
 	wait_for_survey
 	kill -ALRM "$(named timeout)"
 	finish
 	assert_status 0
-}
-
-@test "a job that succeeds despite a timeout raises no alarm" {
-	outlive_timeout --schedule @yearly "$lock" sh timed 0
-	assert_no_failure ok
-	end_survivor
-	assert_job 'success 0 1 0 0'
-}
-
-@test "a tolerated status raises no alarm" {
-	printf '%s\n' 'MAILTO=""' "HOME=$PWD" '* * * * * sh timed 3' >jobs.cron
-	outlive_timeout --crontab jobs.cron --as-cron -x "$lock"
 	lock=$(netflock status --names "$lock/*")
 	assert_no_failure ok
 	end_survivor
-	assert_job 'success 3 1 0 0'
+	assert_job 'success 124 1 0 0'
 }
 
 @test "--wait-all raises no alarm, nor does a daemon that has the descriptor" {

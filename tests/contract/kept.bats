@@ -1,17 +1,17 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# A process that may be a step or a service keeps the lock after an interrupted call has returned.
+# A process that has detached, but has not left its job, keeps the lock after an interrupted call has returned.
 # shellcheck disable=SC2154,SC2086  # the helpers set variables; $AS and $TERMS are lists of words
 load contract
 
 linger() {
 	terms 1500
-	leave_in_doubt "$NETFLOCK" run $AS $TERMS "$lock"
+	leave_detached "$NETFLOCK" run $AS $TERMS "$lock"
 	assert_status 143
-	assert_said_in "$ERR" in-doubt processes="$SURVIVOR (sleep)"
+	assert_said_in "$ERR" kept-detached processes="$SURVIVOR (sleep)"
 }
 
-@test "a process in doubt keeps the lock beyond a lease, until it ends" {
+@test "a detached process keeps the lock beyond a lease, until it ends" {
 	linger
 	try run $AS $TERMS -w "$((TTL + RENEWAL))ms" "$lock" true
 	assert_status 75
@@ -22,7 +22,7 @@ linger() {
 }
 
 # bats test_tags=owners
-@test "reset stops a process in doubt before the lock passes on" {
+@test "reset stops a detached process before the lock passes on" {
 	linger
 	netflock reset $AS -q "$lock"
 	try run $AS "$lock" test ! -e "/proc/$SURVIVOR/exe"
@@ -31,7 +31,7 @@ linger() {
 }
 
 # bats test_tags=server
-@test "reset --now and a lost lock leave a process in doubt running" {
+@test "reset --now and a lost lock leave a detached process running" {
 	for way in "netflock reset $AS -q --now $lock" vanish; do
 		linger
 		$way

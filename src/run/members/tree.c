@@ -170,7 +170,8 @@ tree_is_outside(struct tree *t, const struct tree_process *p)
 
 	if (p->home == -1 || p->membership == MEMBERSHIP_DISMISSED)
 		return true;
-	if (p->has_lock || p->signalled || (parent != NULL && !parent->outside))
+	if (p->has_lock || (p->signalled && p->home == p->session) ||
+	    (parent != NULL && !parent->outside))
 		return false;
 	/* After a loss little is judged.  An orphan's parent has exited. */
 	return tree_has_left(p) || (!p->judged && p->home != p->session);

@@ -47,10 +47,11 @@ examine_background_job(struct loop *l, struct plan_event *event)
 	if (!event->ended)
 		return;
 	/* Only the file shows whether a descriptor is still open. */
-	event->end = w->holders != NULL
-			 ? (struct interrupt_facts){ .wstatus = -1 }
-			 : interruption_end(l, observer_status(&w->observer),
-			       l->job.page->sentry.received);
+	if (w->holders != NULL)
+		event->end.wstatus = -1;
+	else
+		event->end = interruption_end(l, observer_status(&w->observer),
+		    l->job.page->sentry.received);
 }
 
 void

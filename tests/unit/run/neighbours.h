@@ -13,6 +13,7 @@
 #include "child.h"
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
+#include "run/workload/command.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/platform.h"
 #include "run/workload/relay.h"

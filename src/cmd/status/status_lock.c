@@ -2,12 +2,12 @@
 #include <inttypes.h>
 
 #include "base/message.h"
-#include "cmd/health/health.h"
-#include "cmd/health/view.h"
+#include "cmd/print/table.h"
 #include "cmd/print/print.h"
 #include "cmd/print/state.h"
-#include "cmd/print/table.h"
+#include "cmd/health/health.h"
 #include "cmd/status/status.h"
+#include "cmd/health/view.h"
 #include "lock/advice.h"
 
 enum column {
@@ -73,8 +73,8 @@ fill_holder(struct table_cell *row, const struct snapshot *lock,
 	else
 		print_text(&row[LEASE].text, AS_DURATION(h->lease_ms));
 	if (state_held(lock) > 1)
-		text_format(
-		    &row[HOLDER].text, " +%" PRId64, state_held(lock) - 1);
+		text_format(&row[HOLDER].text, " +%" PRId64,
+		    state_held(lock) - 1);
 	print_text(&row[HELD_FOR].text, AS_DURATION(h->held_ms));
 	if (h->fence >= 0)
 		text_format(&row[FENCE].text, "%" PRId64, h->fence);
@@ -158,12 +158,12 @@ put_program(struct text *out, const struct snapshot_holder *h)
 		put_line(out, "command", h->owner.command);
 	} else if (h->data) {
 		text_put(out, "it has no expiry, and its value is not a "
-			      "token\n");
+		    "token\n");
 	} else if (h->lease_ms >= 0) {
 		PRINT(out, "lease ends in ", AS_DURATION(h->lease_ms), "\n");
 	} else {
 		text_put(out, "it never expires: if its program is gone, reset "
-			      "it\n");
+		    "it\n");
 	}
 	put_line(out, "note", h->note);
 }

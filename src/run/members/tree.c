@@ -51,7 +51,7 @@ static bool
 unclear(int error)
 {
 	return error != ENOENT && error != ESRCH && error != EACCES &&
-	       error != EPERM;
+	    error != EPERM;
 }
 
 /*
@@ -84,8 +84,8 @@ look(pid_t pid)
 		.session = (pid_t)stat[PROC_SESSION],
 		.started = (uint64_t)stat[PROC_START_TICKS],
 		.dying = (stat[PROC_PENDING] & KILL_PENDING) != 0 ||
-			 (stat[PROC_FLAGS] & SIGNALED) != 0 ||
-			 (!zombie && (stat[PROC_FLAGS] & PROC_EXITING) != 0),
+		    (stat[PROC_FLAGS] & SIGNALED) != 0 ||
+		    (!zombie && (stat[PROC_FLAGS] & PROC_EXITING) != 0),
 		.alone = stat[PROC_THREADS] == 1 };
 }
 
@@ -109,7 +109,7 @@ static struct tree_process *
 find(struct tree *t, pid_t pid, const uint64_t *started)
 {
 	for (size_t s = (size_t)pid % SLOTS; t->slots[s] != 0;
-	     s = (s + 1) % SLOTS) {
+	    s = (s + 1) % SLOTS) {
 		struct tree_process *p = &t->known[t->slots[s] - 1];
 
 		if (p->pid == pid &&
@@ -271,12 +271,12 @@ consider(struct tree *t, pid_t pid, bool listed)
 static void
 add_children(struct tree *t, pid_t parent, pid_t thread)
 {
-	static char text[65536]; /* more than some stacks have */
+	static char text[65536];	/* more than some stacks have */
 	char *p = text, *end;
 	long pid;
 
 	if (proc_read(PROC_PATH("%d/task/%d/children", parent, thread), text,
-		sizeof(text)) == -1) {
+	    sizeof(text)) == -1) {
 		t->incomplete |= unclear(errno);
 		return;
 	}
@@ -365,7 +365,7 @@ tree_visible(void)
 	char text[32];
 
 	return proc_link("self", text, sizeof(text)) > 0 &&
-	       strtol(text, NULL, 10) == getpid();
+	    strtol(text, NULL, 10) == getpid();
 }
 
 bool
@@ -374,14 +374,12 @@ tree_identify(pid_t pid, struct tree_process *p)
 	struct tree_sight sight = { .state = TREE_UNSURE };
 
 	for (int i = 0; i < LOOKS && (sight.state == TREE_UNSURE ||
-					 sight.state == TREE_HIDDEN);
-	     i++)
+	    sight.state == TREE_HIDDEN); i++)
 		sight = look(pid);
-	*p = (struct tree_process){
-		.pid = pid, .started = sight.started, .home = sight.session
-	};
+	*p = (struct tree_process){ .pid = pid, .started = sight.started,
+		.home = sight.session };
 	update(p, &sight);
-	p->alone = false; /* a root is not looked at again */
+	p->alone = false;	/* a root is not looked at again */
 	return sight.state != TREE_UNSURE;
 }
 
@@ -484,8 +482,8 @@ tree_walk(struct tree *t, tree_found *found, void *arg)
 }
 
 void
-tree_graft(
-    struct tree *t, const struct tree_process *p, tree_found *found, void *arg)
+tree_graft(struct tree *t, const struct tree_process *p, tree_found *found,
+    void *arg)
 {
 	size_t from = t->count;
 

@@ -36,6 +36,7 @@ hang() {
 	hang_in openat
 	wait_until beats trace
 }
+has_renewal_thread() { grep -q '^Threads:.2$' "/proc/$KEEPER/status"; }
 is_free() { netflock -n "$lock" true 2>/dev/null; }
 
 # The call returns and the lock is free while the keeper still cannot die.
@@ -196,6 +197,7 @@ blocks_no_kill() { # FORM
 	for protocol in netflock redis-py portalocker; do
 		OPTIONS="--protocol $protocol -T $((TTL / 2))ms --stop-timeout $((TTL * 3 / 2))ms"
 		start_job command 'step -k; true'
+		wait_until has_renewal_thread
 		hang_in openat
 		netflock --protocol "$protocol" -w 30 "$lock" "$TOOLS/boottime" >next
 		assert_ends_with 124

@@ -17,7 +17,7 @@ lease, before or after it was executed.  The scenarios:
     fd-reset      the same, but that lock is reset
     flock         flock FILE COMMAND runs the command of "run"
     flock-reset   the same, but that lock is reset
-    interrupted   the command is a shell that is killed, and leaves the work of "run" behind
+    interrupted   the command is a shell that is killed, and leaves work behind that has not detached
 
 Each scenario that stops the work has a twin, such as "reset-deaf", whose work ignores TERM and must be killed.
 
@@ -182,10 +182,12 @@ class Run:
         return [EXCLUSIVE, self.files["lock"], str(self.ms(least))]
 
     def first_work(self):
-        return [EXCLUSIVE, *["-t"] * self.case.scenario.endswith(DEAF), *self.work(WORK)[1:]]
+        """A detached child of an interrupted job would keep the lock, and no fault of the keeper would stop it."""
+        options = ["-t"] * self.case.scenario.endswith(DEAF) + ["-a"] * (self.case.scenario in INTERRUPTED)
+        return [EXCLUSIVE, *options, *self.work(WORK)[1:]]
 
     def shell_work(self):
-        """The same for a shell, which splits $0 into the program and its option."""
+        """The same for a shell, which splits $0 into the program and its options."""
         *program, file, ms = self.first_work()
         return [" ".join(program), file, ms]
 

@@ -2,7 +2,9 @@
 /*
  * Work that must never be done by two at once, and notices when it is.
  *
- * usage: exclusive [-t] FILE MS [PATIENCE]     -t: ignore TERM
+ * usage: exclusive [-t] [-a] FILE MS [PATIENCE]
+ *
+ * -t: ignore TERM.  -a: stay attached, that is, in the caller's session.
  *
  * Two processes, one of them in a session of its own, have FILE locked with
  * flock(2) for MS: the kernel gives it back when both are dead, not before.
@@ -11,6 +13,7 @@
  */
 #include <fcntl.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,7 +40,7 @@ now_ms(void)
 }
 
 static int
-work(int argc, char **argv)
+work(int argc, char **argv, bool attached)
 {
 	int fd = argc >= 3 ? open(argv[1], O_RDWR | O_CREAT, 0666) : -1;
 	long patience = argc == 4 ? atol(argv[3]) : 0, late = 0;
@@ -58,7 +61,7 @@ work(int argc, char **argv)
 		dprintf(STDOUT_FILENO, "late %ld\n", late);
 	dprintf(STDOUT_FILENO, "began\n");
 	child = fork();
-	if (child == 0)
+	if (child == 0 && !attached)
 		setsid();
 	sleep_ms(atol(argv[2]));
 	if (child == 0)
@@ -71,8 +74,12 @@ work(int argc, char **argv)
 int
 main(int argc, char **argv)
 {
-	if (argc < 2 || strcmp(argv[1], "-t") != 0)
-		return work(argc, argv);
-	signal(SIGTERM, SIG_IGN);
-	return work(argc - 1, argv + 1);
+	bool attached = false;
+
+	for (; argc > 1 && argv[1][0] == '-'; argc--, argv++)
+		if (strcmp(argv[1], "-t") == 0)
+			signal(SIGTERM, SIG_IGN);
+		else
+			attached = true;
+	return work(argc, argv, attached);
 }

@@ -37,6 +37,8 @@ interrupt_is_news(int wstatus, uint64_t seen)
 
 	if (wstatus == -1)
 		return seen != 0;
+	if (interrupt_status(wstatus) == STATUS_TIMEOUT)
+		return true;
 	signal = WIFSIGNALED(wstatus)
 		     ? SIGNAL_BIT(WTERMSIG(wstatus))
 		     : reported_signal(wstatus) & INTERRUPT_SIGNALS;

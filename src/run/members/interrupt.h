@@ -50,7 +50,7 @@ bool interrupt_is_stop_signal(int number);
 enum interrupt_action interrupt_decide(const struct interrupt_facts *facts);
 /*
  * Whether a main process that has ended with WSTATUS may have died of a signal
- * other than those SEEN before.
+ * other than those SEEN before, or may report that timeout(1) has sent one.
  */
 bool interrupt_is_news(int wstatus, uint64_t seen);
 /* The status that a shell gives for WSTATUS; -1 if that is not known. */

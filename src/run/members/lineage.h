@@ -29,8 +29,7 @@ struct lineage {
 	struct moment began; /* when the lock was acquired */
 	uint64_t daemons;    /* daemons older than this tick are left out */
 	uint64_t incomplete; /* the tick of the last incomplete walk; or 0 */
-	/* The ticks in which a step may have begun that a signal has orphaned.
-	 */
+	/* A signal may have orphaned a step that began in these ticks. */
 	uint64_t unsure_from, unsure_to;
 	struct tree_process root;
 	struct scan scan;

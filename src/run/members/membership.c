@@ -7,17 +7,6 @@ is_or_follows(const struct membership_facts *f, enum membership membership)
 	return f->previous == membership || f->guardian == membership;
 }
 
-/* design.md: an inner timeout */
-static enum membership
-decide_after_timeout(const struct membership_facts *f)
-{
-	bool was_signalled = !f->own_session && !f->in_callers_group;
-
-	return was_signalled || f->guardian == MEMBERSHIP_DETACHED
-		   ? MEMBERSHIP_DETACHED
-		   : MEMBERSHIP_LEFT;
-}
-
 enum membership
 membership_decide(const struct membership_facts *f)
 {
@@ -31,8 +20,8 @@ membership_decide(const struct membership_facts *f)
 		return MEMBERSHIP_DISMISSED;
 	if (is_or_follows(f, MEMBERSHIP_LEFT) || f->older)
 		return MEMBERSHIP_LEFT;
-	if (f->timed_out && !f->lingering)
-		return decide_after_timeout(f);
+	if (f->timed_out && !f->lingering) /* design.md: an inner timeout */
+		return f->regrouped ? MEMBERSHIP_DETACHED : MEMBERSHIP_LEFT;
 	/* A new process of a lingering job stems from a detached one. */
 	if (!detached && !f->lingering)
 		return MEMBERSHIP_ATTACHED;

@@ -29,7 +29,7 @@ struct membership_facts {
 	bool own_session, nohup;
 	bool dismissed;	  /* "&" has started it without the lock's descriptor */
 	bool undisturbed; /* it became an orphan before any interruption */
-	bool in_callers_group;
+	bool regrouped;	  /* as in struct tree_process */
 	/* Of the job: */
 	bool timed_out; /* it has just exited with the status of timeout(1) */
 	bool lingering; /* none of its attached processes is left */

@@ -6,6 +6,8 @@
 
 #include "base/os/signal_names.h"
 
+#define FORKED_NO_EXEC 0x40 /* the kernel's PF_FORKNOEXEC */
+
 bool
 traits_read(pid_t pid, struct traits *t)
 {
@@ -20,6 +22,7 @@ traits_read(pid_t pid, struct traits *t)
 		.ignored = (uint64_t)stat[PROC_IGNORED],
 		.caught = (uint64_t)stat[PROC_CAUGHT],
 		.blocked = (uint64_t)stat[PROC_BLOCKED],
+		.forked = (stat[PROC_FLAGS] & FORKED_NO_EXEC) != 0,
 		.opaque = proc_is_opaque(stat) };
 	memcpy(t->name, name, sizeof(name));
 	return true;

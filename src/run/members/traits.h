@@ -13,6 +13,7 @@ struct traits {
 	pid_t pid, group;
 	uint64_t ignored, caught, blocked; /* SIGNAL_BITs */
 	char name[PROC_NAME_SIZE];
+	bool forked; /* it has not called exec since */
 	bool opaque; /* see proc_is_opaque() */
 };
 

@@ -34,7 +34,8 @@ struct tree_process {
 	bool outside;	  /* the job, as from tree_is_outside() */
 	bool has_lock;	  /* it has asked for the lock, or has its descriptor */
 	bool signalled;	  /* it was told to stop */
-	bool judged;	  /* the next two are set */
+	bool judged;	  /* the next three are set */
+	bool regrouped;	  /* it stems from another group than the caller's */
 	enum membership membership;
 	uint16_t traps;	  /* all so far, since a trap often removes itself */
 };
@@ -104,7 +105,7 @@ struct tree_process *tree_lookup(struct tree *t, pid_t pid);
 bool tree_has_left(const struct tree_process *p);
 /* The value for P->outside, even if P was never judged.  Parents come first. */
 bool tree_is_outside(struct tree *t, const struct tree_process *p);
-/* True only if P's pid has not been reused.  Unlike a look, this never waits. */
+/* True only if P's pid has not been reused.  This never waits for P. */
 bool tree_is_unchanged(const struct tree_process *p);
 /* Forget the orphans that are outside the job, and their descendants. */
 void tree_forget_daemons(struct tree *t);

@@ -118,8 +118,13 @@ interruption_update(struct interruption *i, const struct loop *l)
 {
 	struct workload *w = l->job.work;
 	const struct page *page = l->job.page;
-	/* A trap often begins by ignoring its signal. */
-	uint64_t ignored = i->traits.ignored, relevant, pending, unforwarded;
+	/*
+	 * Under nohup, HUP ends no step.  Other signals do even if the main
+	 * process ignores them, as it does in system(3).  This is read first
+	 * because a trap often begins by ignoring its signal.
+	 */
+	uint64_t ignored = i->traits.ignored & SIGNAL_BIT(SIGHUP);
+	uint64_t relevant, pending, unforwarded;
 
 	read_main(i, w);
 	relevant = relevant_signals(i, w) & ~ignored;

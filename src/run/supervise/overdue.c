@@ -61,13 +61,17 @@ end_due_at(const struct plan *front, const struct plan_event *e)
 	return DEADLINE_NEVER;
 }
 
-/* The end of the lease does not wait for a slow keeper to begin killing. */
+/*
+ * The end of the lease does not wait for a slow keeper to begin killing.  It
+ * stops nothing of a job that lingers.
+ */
 static int64_t
 lease_due_at(const struct plan_event *e)
 {
 	const struct plan *k = &e->keeper;
 
-	if (k->policy->warn_only || k->stage >= PLAN_KILLING)
+	if (k->policy->warn_only || k->stage >= PLAN_KILLING ||
+	    k->stage == PLAN_LINGERING)
 		return DEADLINE_NEVER;
 	return e->lease.end - (e->lease.end - e->lease.kill_at) / 2;
 }

@@ -120,6 +120,17 @@ check_ways() {
 }
 
 # bats test_tags=long
+@test "so is a subshell of a script that bash has started with nohup" {
+	local job='( (exec 3>&- 9>&-; echo $BASHPID >a.pid; read -r _ <never) &); idle b; true'
+	printf '#!/bin/bash\nnohup bash "$@"\n' >launch
+	chmod +x launch
+	FORM=script start ./launch "$job"
+	started a b
+	interrupt KILL
+	assert_survivors
+}
+
+# bats test_tags=long
 @test "the step of an expired timeout keeps the lock if the job exits with its status, and nothing is stopped" {
 	local job='idle a & timeout 600 sh -c "(trap \"\" TERM; exec idle step); true"'
 	start dash "$job; exit"
@@ -131,6 +142,27 @@ check_ways() {
 	started a step
 	kill -ALRM "$(named timeout)"
 	assert_survivors a step
+}
+
+# bats test_tags=long
+@test "so does its detached step, but no service that the job has started outside it" {
+	start dash 'setsid idle a & nohup idle b >log 2>&1 & timeout 600 sh -c "setsid idle step; true"; exit'
+	started a b step
+	kill -ALRM "$(named timeout)"
+	assert_kept_for step
+	assert_survivors a b
+}
+
+# bats test_tags=long
+@test "a signal to the group interrupts the job although its main process ignores it, as in system(3)" {
+	[ "$FORM" != link-o ] || FORM='link' # with -o, the lock ends with flock, as under flock(1)
+	start dash 'trap "" TERM; env --default-signal sh -c "setsid idle step; true"; echo $$ >failed.pid; read -r _ <go; exit 1'
+	started step
+	interrupt TERM group
+	started failed
+	echo >go
+	assert_kept_for step
+	assert_survivors
 }
 
 # bats test_tags=long

@@ -187,9 +187,9 @@ signal_script_then_group() {
 }
 
 # bats test_tags=long
-@test "a signal that the script ignores, or that stops no job, is no interruption" {
-	start_seen sh 'trap "" INT; trap : HUP USR1; setsid step & until read -r _ <&8; do :; done'
-	for signal in INT HUP USR1 WINCH TSTP CONT; do kill "-$signal" -- "-$PID"; done
+@test "a signal that stops no job is no interruption" {
+	start_seen sh 'trap : HUP USR1; setsid step & until read -r _ <&8; do :; done'
+	for signal in HUP USR1 WINCH TSTP CONT; do kill "-$signal" -- "-$PID"; done
 	unseen go_on_and_exit
 	assert_lock_is free
 }

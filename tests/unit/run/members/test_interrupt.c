@@ -129,6 +129,7 @@ TEST(an_end_is_news_if_it_shows_a_signal_that_was_not_seen)
 	assert_false(interrupt_is_news(SIGTERM, TERM));
 	assert_true(interrupt_is_news(EXITED(128 + SIGTERM), HUP));
 	assert_false(interrupt_is_news(EXITED(128 + SIGTERM), TERM));
+	assert_true(interrupt_is_news(EXITED(124), TERM));
 	/* Only the time of a stop signal is recorded. */
 	assert_true(interrupt_is_news(SIGUSR1, USR1));
 	assert_true(interrupt_is_news(SIGKILL, SIGNAL_BIT(SIGKILL)));

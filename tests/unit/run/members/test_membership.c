@@ -60,12 +60,11 @@ TEST(the_main_process_and_what_is_being_stopped_never_detach)
 
 TEST(after_a_timeout_only_its_process_group_keeps_the_lock)
 {
-	IS(DETACHED, .timed_out = true);
-	IS(DETACHED, .timed_out = true, .nohup = true, EARLY_ORPHAN);
-	IS(DETACHED, .timed_out = true, .own_session = true, BELOW(DETACHED));
-	IS(LEFT, .timed_out = true, .in_callers_group = true);
-	IS(LEFT, .timed_out = true, .own_session = true);
-	IS(LEFT, .timed_out = true, WAS(LEFT));
+	IS(DETACHED, .timed_out = true, .regrouped = true);
+	IS(DETACHED, .timed_out = true, .regrouped = true, .own_session = true);
+	IS(LEFT, .timed_out = true);
+	IS(LEFT, .timed_out = true, .own_session = true, WAS(DETACHED));
+	IS(LEFT, .timed_out = true, .regrouped = true, WAS(LEFT));
 }
 
 TEST(a_new_process_of_a_lingering_job_keeps_the_lock)

@@ -24,9 +24,9 @@ static const struct plan_lease lease = {
 
 /*
  * It is 1 s after boot, the keeper was forked at 100 ms, and the end of the
- * main process was seen at 900 ms.  Unless a row differs, --stop-timeout is 7
- * s, and the slack is 1 s, so two looks are 75 ms apart.  A time of 0 is never,
- * but a "look_at" of 0 is not compared.
+ * main process was seen at 900 ms.  Unless a row differs, --stop-timeout is
+ * 7 s, and the slack is 1 s, so two looks are 75 ms apart.  A time of 0 is
+ * never, but a "look_at" of 0 is not compared.
  */
 struct row {
 	const char *name;
@@ -121,10 +121,9 @@ static const struct row ends[] = {
 	    .event = { KEEPER(RUNNING), ENDED(EXITED(STATUS_TIMEOUT)),
 		BLOCKED(200) },
 	    AT_LEASE_END },
-	{ .name = "so does a detached process",
+	{ .name = "so does a detached process, which no loss stops",
 	    COMMAND,
-	    .event = { KEEPER(LINGERING), ENDED(SIGINT), BLOCKED(200) },
-	    AT_LEASE_END },
+	    .event = { KEEPER(LINGERING), ENDED(SIGINT), BLOCKED(200) } },
 	{ .name = "until it has ended",
 	    COMMAND,
 	    .event = { KEEPER(LINGERING), ENDED(SIGINT), .empty = true,

@@ -15,10 +15,10 @@
 /* No call takes longer, so that the event loop gets its turn. */
 #define SCAN_SLICE (1000 * DEADLINE_MS)
 
-/* All zeros, or only "first" set, is a search that has not begun. */
+/* All zeros, or only "first" set, is a whole search that has not begun. */
 struct scan {
 	pid_t first;  /* the pids below this one come last */
-	pid_t next;   /* where it was cut short */
+	pid_t next;   /* where it begins, or was cut short */
 	bool wrapped; /* that is below "first" */
 };
 

@@ -46,7 +46,8 @@ rules() {
 	echo 'run/workload/command ; exec[lv].* ; exec'
 	echo 'run/workload/command|run/workload/workload|run/workload/published|run/members/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/stand_in|run/job_run|run/workload/signals|run/workload/terminal|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/jobs/children|crontab/mail/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
-	echo 'run/workload/scheduling ; sched_.*|setpriority|nice ; policies and priorities'
+	echo 'run/workload/scheduling ; sched_[^y].*|setpriority|nice ; policies and priorities'
+	echo 'base/os/task ; sched_yield ; a yield of the processor'
 	echo 'main ; setlocale ; a locale (118 system calls)'
 	echo 'nobody ; system|popen|gets|sprintf|vsprintf|strcpy|strcat|strtok|atoi|atol|atof|rand|random|srand|alloca|setenv|putenv ; what is not used here'
 }

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -95,4 +96,10 @@ task_share(size_t size)
 	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
 	return p != MAP_FAILED ? p : NULL;
+}
+
+void
+task_yield(void)
+{
+	sched_yield();
 }

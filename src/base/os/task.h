@@ -25,4 +25,7 @@ int task_after_fork(void (*run)(void));
 /* Zeroed memory that later children share; never freed.  NULL: errno. */
 void *task_share(size_t size);
 
+/* Let another process that is ready on this processor run first. */
+void task_yield(void);
+
 #endif

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/members/scan.h"
 
-#include <sched.h>
-
 #include "base/os/proc.h"
+#include "base/os/task.h"
 
 /*
  * A search yields the processor this often.  If 40 keepers that share a CPU
@@ -28,7 +27,7 @@ scan_part(struct scan *s, int64_t until, scan_visit *visit, void *arg)
 			continue;
 		s->next = pid;
 		if (deadline_now() - turn_began >= TURN) {
-			sched_yield();
+			task_yield();
 			turn_began = deadline_now();
 		}
 		if (deadline_now() >= until)

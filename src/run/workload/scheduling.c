@@ -46,9 +46,3 @@ scheduling_give_back(const struct scheduling *s)
 	if (s->slack != 0)
 		prctl(PR_SET_TIMERSLACK, s->slack, 0, 0, 0);
 }
-
-void
-scheduling_yield(void)
-{
-	sched_yield();
-}

@@ -23,7 +23,5 @@ void scheduling_take(struct scheduling *s);
 int scheduling_rise(struct scheduling *s);
 /* In the command, between vfork and exec: async-signal-safe. */
 void scheduling_give_back(const struct scheduling *s);
-/* Let another process that is ready on this processor run first. */
-void scheduling_yield(void);
 
 #endif

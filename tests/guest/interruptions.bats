@@ -36,5 +36,5 @@ cells() {
 @test "an interrupted script does not overlap the next job if the kernel withholds its status" {
 	KERNEL=--old-kernel
 	cells --pid kill-shell/substitution term-group/cleanup hangup/pipeline
-	cells descriptor kill-shell/closed term-all/closed-forks timeout/closed-polled
+	cells descriptor kill-shell/closed-forks term-all/closed timeout/closed-polled
 }

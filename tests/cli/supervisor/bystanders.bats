@@ -155,7 +155,7 @@ check_ways() {
 
 # bats test_tags=long
 @test "a signal to the group interrupts the job although its main process ignores it, as in system(3)" {
-	[ "$FORM" != link-o ] || FORM='link' # with -o, the lock ends with flock, as under flock(1)
+	[ "${FORM:=script}" != link-o ] || FORM='link' # with -o, the lock ends with flock, as under flock(1)
 	start dash 'trap "" TERM; env --default-signal sh -c "setsid idle step; true"; echo $$ >failed.pid; read -r _ <go; exit 1'
 	started step
 	interrupt TERM group

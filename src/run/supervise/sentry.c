@@ -2,6 +2,7 @@
 #include "run/supervise/sentry.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
@@ -86,20 +87,24 @@ record(struct sentry *s, struct moment_cell *signalled, const sigset_t *stops)
 
 /* timeout(1) signals its child first, then the group, and reaps after that. */
 static void
-await_reaping(pid_t script)
+await_reaping(pid_t script, struct pollfd *owners)
 {
 	struct backoff backoff = backoff_start(POLL_FIRST, POLL_LIMIT);
 
-	while (kill(script, 0) == 0)
-		poll(NULL, 0, (int)(backoff_next(&backoff) / DEADLINE_MS));
+	while (owners->revents == 0 && kill(script, 0) == 0)
+		poll(owners, 1, (int)(backoff_next(&backoff) / DEADLINE_MS));
 }
 
-/* It ends with the script, so that later signals do not count. */
+/*
+ * It ends with the script, so that later signals do not count.  It also ends
+ * when the front and the keeper have died, which closes the pipe on its stdin.
+ */
 static _Noreturn void
 watch_script(struct sentry *s, const struct observer *script,
     struct moment_cell *signalled)
 {
-	struct pollfd fds[2] = { { script->pidfd, POLLIN, 0 } };
+	struct pollfd fds[3] = { { .fd = script->pidfd, .events = POLLIN },
+		{ .fd = STDIN_FILENO } };
 	sigset_t set;
 
 	sigfillset(&set);
@@ -110,11 +115,12 @@ watch_script(struct sentry *s, const struct observer *script,
 	for (int number = 1; number <= SIGTERM; number++)
 		if (interrupt_is_stop_signal(number))
 			sigaddset(&set, number);
-	for (int fd = signalfd(-1, &set, SFD_CLOEXEC); fds[0].revents == 0;) {
-		deadline_poll(fds, 1, fd, DEADLINE_NEVER);
+	for (int fd = signalfd(-1, &set, SFD_CLOEXEC);
+	     fds[0].revents == 0 && fds[1].revents == 0;) {
+		deadline_poll(fds, 2, fd, DEADLINE_NEVER);
 		record(s, signalled, &set);
 	}
-	await_reaping(script->process.pid);
+	await_reaping(script->process.pid, &fds[1]);
 	record(s, signalled, &set);
 	atomic_store(&s->complete, true);
 	_exit(0);
@@ -125,15 +131,19 @@ sentry_start_for_script(struct sentry *s, const struct tree_process *script,
     struct moment_cell *signalled)
 {
 	struct observer o;
+	int life[2] = { -1, -1 }; /* the caller keeps the write end for good */
 	pid_t pid = -1;
 
 	observer_begin(&o, script, -1);
 	/* The caller's setsid(2) follows (design.md: keeper session). */
 	if (o.pidfd != -1 && getsid(script->pid) == getsid(0) &&
-	    !kernel_is_gvisor())
+	    !kernel_is_gvisor() && pipe2(life, O_CLOEXEC) == 0)
 		pid = fork();
-	if (pid == 0)
+	if (pid == 0) {
+		dup2(life[0], STDIN_FILENO);
 		watch_script(s, &o, signalled);
+	}
+	descriptors_close(&life[0]);
 	descriptors_close(&o.pidfd);
 	if (pid == -1)
 		return;
@@ -170,8 +180,7 @@ sentry_stop(struct sentry *s)
 {
 	pid_t pid = atomic_exchange(&s->pid, -1);
 
-	/* A front that has taken over has killed and reaped all its children.
-	 */
+	/* A front that has taken over has reaped all its children. */
 	if (pid > 0 && waitpid(pid, NULL, WNOHANG) == 0 &&
 	    kill(pid, SIGKILL) == 0)
 		while (waitpid(pid, NULL, 0) == -1 && errno == EINTR)

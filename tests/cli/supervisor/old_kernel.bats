@@ -208,6 +208,17 @@ exit_and_get_signal() {
 }
 
 # bats test_tags=long
+@test "the sentry does not outlive a front and a keeper that were killed" {
+	local front
+	start_seen sh 'step & wait'
+	read_status_field front "$(the_keeper)" PPid
+	kill -KILL "$front" "$(the_keeper)"
+	wait_until no_sentry
+	! process_gone "$PID" || fail 'the script has ended'
+	kill -KILL -- "-$PID"
+}
+
+# bats test_tags=long
 @test "the sentry ends with its lock, and another lock of the script does not wait for it" {
 	start_seen sh 'exec 9>file; "$NETFLOCK" 9; step & pause; exec 9>&-; wait'
 	assert_equal "$(the_sentry | wc -w)" 2 sentries

@@ -158,6 +158,7 @@ class Run:
         self.token, self.hung, self.hurt = "", "", False
         self.said, self.did, self.late, self.alive = "", [], 0, False
         self.executed = False  # a command may be killed after exec, but before it prints "began"
+        self.stderr_failed = False
         self.slow = slowness()
         # The injected fault may keep the holder from noticing the reset, so the bound is the end of its lease.
         self.allowed_overlap_ms = self.ms(TTL) if case.scenario in RESETS and not backend.reset_waits else 0
@@ -248,6 +249,9 @@ class Run:
     def hear(self, word, *more):
         if word == "call":
             self.calls.append((more[0], int(more[1]), int(more[2])))
+            return
+        if word == "stderr":
+            self.stderr_failed = self.case.action in ERRORS
             return
         if word == "struck":
             self.struck = [int(n) for n in more]
@@ -355,7 +359,7 @@ class Run:
         # A caller that is late is still a holder of the descriptor, and is stopped with the others.
         terminated |= self.status == 143 and self.case.role == "caller"
         # Unless it was just what would have written it.
-        if self.status not in (0, 137) and not terminated and not self.said and not (self.case.role == "front" and self.call() in ("poll", "write")):
+        if self.status not in (0, 137) and not terminated and not self.said and not self.stderr_failed:
             yield "wrong word", "no word about it"
 
     def call(self):

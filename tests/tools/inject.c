@@ -22,6 +22,7 @@
  * "call ROLE NUMBER SYSCALL", "struck PID SYSCALL", "ended STATUS" (of COMMAND,
  * as a shell has it).  The last process of ours that ends is the end of it.
  * "executed command" reports that the exec of the command has succeeded.
+ * "stderr" follows "struck" if that call writes to stderr or waits for it.
  * Only COMMAND keeps descriptor 9, so that it can be the descriptor of a lock.
  */
 #include <elf.h>
@@ -215,9 +216,31 @@ can_fail(long number)
 	return true;
 }
 
-static void
-begin_call(struct task *t, long number)
+static bool
+uses_stderr(const struct task *t, const struct syscall_info *call)
 {
+	long word;
+	int fd;
+
+	if (call->number == SYS_write)
+		return call->args[0] == STDERR_FILENO;
+#ifdef SYS_poll
+	if (call->number != SYS_poll)
+#else
+	if (call->number != SYS_ppoll)
+#endif
+		return false;
+	/* The descriptor is the first member of struct pollfd. */
+	word = ptrace(PTRACE_PEEKDATA, t->pid, (void *)call->args[0], NULL);
+	memcpy(&fd, &word, sizeof(fd));
+	return fd == STDERR_FILENO;
+}
+
+static void
+begin_call(struct task *t, const struct syscall_info *call)
+{
+	long number = (long)call->number;
+
 	t->calls++;
 	/* A task has no role yet if another has ended while it was created. */
 	if (fault.role[0] == '\0' && t->calls > 0 && t->role[0] != '\0')
@@ -230,6 +253,8 @@ begin_call(struct task *t, long number)
 	}
 	fault.over = true;
 	dprintf(events, "struck %d %ld\n", (int)t->process, number);
+	if (uses_stderr(t, call))
+		dprintf(events, "stderr\n");
 	t->hit = action_is("fail") || action_is("after");
 	/* The kernel closes a descriptor also where it reports an error. */
 	if (action_is("fail") && number != SYS_close)
@@ -263,7 +288,7 @@ see_call(struct task *t)
 
 	ptrace(PTRACE_GET_SYSCALL_INFO, t->pid, (void *)sizeof(info), &info);
 	if (info.op == SYSCALL_INFO_ENTRY)
-		begin_call(t, (long)info.number);
+		begin_call(t, &info);
 	else
 		end_call(t);
 }

@@ -28,6 +28,7 @@ struct syscall_info {
 	uint64_t instruction_pointer;
 	uint64_t stack_pointer;
 	uint64_t number; /* if op is SYSCALL_INFO_ENTRY */
+	uint64_t args[6];
 };
 
 #endif

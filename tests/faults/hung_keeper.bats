@@ -147,6 +147,106 @@ ends_normally() {
 	assert_frees_with 0
 }
 
+DAEMON='setsid -f sh -c "echo \$\$ >daemon; exec sleep 600" 2>/dev/null 3>&- 9>&-'
+
+# The lock is kept while the step runs, and becomes free after it.  The daemon survives.
+assert_frees_after_step() {
+	for _ in 1 2 3; do wait_for_renewal; done
+	kill -KILL "$(<step.pid)"
+	wait_until is_free
+	wait_until process_gone "$FRONT"
+	process_is_in_state "$(<daemon)" S || fail "$FORM: the daemon was stopped"
+	kill -KILL "$(<daemon)"
+	recover
+	wait_until no_process_left
+}
+
+@test "the step of an inner timeout keeps the lock, but a daemon does not" {
+	mkfifo go
+	start_job command "$DAEMON"'; set -m; step & read -r _ <go; exit 124'
+	wait_for_survey
+	hang
+	echo >go
+	assert_frees_after_step
+	finish "$JOB"
+	assert_status 124
+}
+
+# linger FORM: the job is interrupted, and only its detached step keeps the lock.
+linger() {
+	start_job "$1" "$DAEMON"'; echo $$ >main; setsid step 2>/dev/null 3>&- 9>&-; true'
+	wait_for_survey
+	kill -KILL "$(<main)"
+	finish "$JOB"
+	wait_until is_kept_for_step
+}
+is_kept_for_step() { [[ $(netflock status "$lock") == *"$(<step.pid) ("* ]]; }
+
+@test "so it is with a detached step, after the call has returned" {
+	linger command
+	hang
+	assert_frees_after_step
+}
+
+# The hang has a lasting cause, so the keeper that replaces the first one hangs too.
+hang_twice() {
+	local first=$KEEPER
+	hang
+	"$@"
+	wait_until has_new_keeper "$first"
+	hang
+}
+has_new_keeper() { KEEPER=$(pgrep -n -P "$FRONT") && [ "$KEEPER" -ne "$1" ] && has_renewal_thread; }
+
+@test "and for a script whose new keeper hangs too" {
+	linger script
+	hang_twice true
+	assert_frees_after_step
+}
+
+# bats test_tags=long
+@test "and for a descriptor" {
+	linger descriptor
+	hang_twice true
+	assert_frees_after_step
+}
+
+# bats test_tags=long
+@test "a step that neither keeper has seen keeps the lock too" {
+	mkfifo go next
+	start_job script "$DAEMON"'; echo "- - 0" >beats
+		(read -r _ <next; step &) & read -r _ <go; exit 143'
+	wait_for_survey
+	hang_twice tee go </dev/null
+	echo >next
+	wait_until beats step.pid
+	assert_frees_after_step
+}
+
+# bats test_tags=long
+@test "the command of the flock link frees the lock although both keepers hang" {
+	mkfifo go
+	start_job link 'step & read -r _ <go; exit 5'
+	wait_for_survey
+	hang_twice tee go </dev/null
+	for _ in 1 2 3; do wait_for_renewal; done
+	kill -KILL "$(<step.pid)"
+	assert_frees_with 5
+}
+
+@test "a script that closes its descriptor frees the lock, and runs on" {
+	mkfifo go
+	start_job descriptor 'step 9>&- & read -r _ <go; exec 9>&-; wait'
+	hang
+	for _ in 1 2; do wait_for_renewal; done
+	echo >go
+	wait_until is_free
+	kill -KILL "$(<step.pid)"
+	finish "$JOB"
+	assert_status 0
+	[ ! -e terms ] || fail "the step got TERM"
+}
+
 @test "a keeper that hangs in the release does not keep the call" {
 	start_job command 'exec step'
 	wait_for_renewal

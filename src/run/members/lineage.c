@@ -103,8 +103,8 @@ lineage_was_orphan(const struct lineage *l, const struct tree_process *p)
 	return p->started < l->daemons && !unsure;
 }
 
-static bool
-is_related(const struct lineage *l, pid_t pid)
+bool
+lineage_is_related(const struct lineage *l, pid_t pid)
 {
 	return pid > 0 &&
 	       (getpgid(pid) == l->root.pid || getsid(pid) == l->root.pid ||
@@ -132,7 +132,8 @@ bool
 lineage_is_orphan(const struct lineage *l, const struct tree_process *p)
 {
 	return l->tag != 0 && p->started != 0 && moment_precedes(l->began, p) &&
-	       is_related(l, p->pid) && !is_related(l, p->parent) &&
+	       lineage_is_related(l, p->pid) &&
+	       !lineage_is_related(l, p->parent) &&
 	       (p->session == l->root.session || !lineage_was_orphan(l, p)) &&
 	       !is_stranger(l, p);
 }
@@ -152,7 +153,7 @@ collect(void *arg, pid_t pid)
 	const struct lineage *l = c->lineage;
 	struct tree_process p;
 
-	if (!is_related(l, pid) || !tree_identify(pid, &p) ||
+	if (!lineage_is_related(l, pid) || !tree_identify(pid, &p) ||
 	    tree_find(c->tree, &p) != NULL || !lineage_is_orphan(l, &p))
 		return true;
 	if (p.started > l->incomplete)

@@ -54,6 +54,8 @@ void lineage_walked(struct lineage *l, bool complete);
 void lineage_interrupted(struct lineage *l, struct moment at);
 /* Whether P, which no walk has found, had lost its parent undisturbed. */
 bool lineage_was_orphan(const struct lineage *l, const struct tree_process *p);
+/* Whether PID has the tag, or the root leads it.  This never waits for PID. */
+bool lineage_is_related(const struct lineage *l, pid_t pid);
 /* Whether P is one of the orphans that lineage_collect() looks for. */
 bool lineage_is_orphan(const struct lineage *l, const struct tree_process *p);
 /*

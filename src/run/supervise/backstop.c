@@ -1,20 +1,23 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/supervise/backstop.h"
 
+#include <poll.h>
+#include <unistd.h>
+
+#include "base/os/task.h"
+#include "run/descriptor/holders.h"
 #include "run/supervise/interruption.h"
 #include "run/supervise/loop.h"
 #include "run/workload/published.h"
 
 /* A keeper that has or awaits a processor is only slow. */
 static int64_t
-blocked_at(struct loop *l, int64_t now)
+blocked_at(
+    struct backstop *b, const struct page *page, pid_t keeper, int64_t now)
 {
-	struct backstop *b = &l->backstop;
-	int64_t due = atomic_load(&l->job.page->keeper_due);
-	/* Most runs are over before this is worth a read. */
-	bool late = now >= due && now >= l->plan.since + PLAN_PATIENCE;
+	int64_t due = atomic_load(&page->keeper_due);
 
-	if (!late || proc_stat(l->keeper, PROC_STATE) == 'R')
+	if (now < due || proc_stat(keeper, PROC_STATE) == 'R')
 		b->blocked_at = 0;
 	else if (b->blocked_at == 0 || due != b->keeper_due)
 		b->blocked_at = now;
@@ -22,44 +25,66 @@ blocked_at(struct loop *l, int64_t now)
 	return b->blocked_at;
 }
 
+/* OPEN is as in struct published_scope. */
+static bool
+is_empty(const struct loop *l, bool open)
+{
+	const struct plan keeper = page_plan(l->job.page);
+
+	return published_is_empty(l->job.work,
+	    (struct published_scope){
+		.sparing = keeper.cause <= PLAN_INTERRUPTED &&
+			   !keeper.policy->wait_all && !keeper.policy->kill_all,
+		.open = open,
+		.sentry = atomic_load(&l->job.page->sentry.pid) });
+}
+
 static void
 examine_command(struct loop *l, struct plan_event *event)
 {
 	struct workload *w = l->job.work;
-	struct page *page = l->job.page;
 
-	command_follow(w, &page->command);
+	command_follow(w, &l->job.page->command);
 	event->ended = command_has_exited(w);
 	if (!event->ended)
 		return;
 	event->end = interruption_end(l, w->wstatus, 0);
-	event->empty = published_is_empty(w, atomic_load(&page->sentry.pid));
+	event->empty = is_empty(l, false);
 }
 
 static void
 examine_background_job(struct loop *l, struct plan_event *event)
 {
 	struct workload *w = l->job.work;
+	bool closed = w->holders != NULL && holders_seen_closed(w);
+	bool open = w->holders != NULL && !closed;
+	bool exited;
 
 	if (w->kind->find_main != NULL)
 		w->kind->find_main(w);
-	event->ended = observer_has_exited(&w->observer);
+	exited = observer_has_exited(&w->observer);
+	/* A stop must not wait for the status of a process that lives. */
+	event->ended =
+	    exited || (closed && page_plan(l->job.page).stage == PLAN_RUNNING);
 	if (!event->ended)
 		return;
-	/* Only the file shows whether a descriptor is still open. */
-	if (w->holders != NULL)
+	if (open)
 		event->end.wstatus = -1;
 	else
 		event->end = interruption_end(l, observer_status(&w->observer),
 		    l->job.page->sentry.received);
+	/* The first keeper that hangs is replaced, whatever is left. */
+	event->empty = exited && l->plan.replaced_hung && is_empty(l, open);
 }
 
 void
 backstop_examine(struct loop *l, struct plan_event *event, int64_t now)
 {
-	bool watching = l->plan.stage == PLAN_WATCHING;
-
-	event->blocked_at = watching ? blocked_at(l, now) : 0;
+	/* Most runs are over before the keeper's state is worth a read. */
+	if (l->plan.stage == PLAN_WATCHING &&
+	    now >= l->plan.since + PLAN_PATIENCE)
+		event->blocked_at =
+		    blocked_at(&l->backstop, l->job.page, l->keeper, now);
 	l->job.work->keeper = l->keeper;
 	if (event->blocked_at != 0 ||
 	    (l->plan.stage == PLAN_REAPING && l->plan.overdue)) {
@@ -69,4 +94,30 @@ backstop_examine(struct loop *l, struct plan_event *event, int64_t now)
 			examine_background_job(l, event);
 	}
 	event->keeper = page_plan(l->job.page); /* last, so it is not older */
+}
+
+/* The lock belongs to the other threads, so this one cannot release it. */
+static void *
+watch_main_thread(void *loop)
+{
+	const struct loop *l = loop;
+	struct backstop b = { .blocked_at = 0 };
+
+	for (;;) {
+		int64_t now, since;
+
+		poll(NULL, 0, PLAN_KEEPER_TIME / DEADLINE_MS);
+		now = deadline_now();
+		since = blocked_at(&b, l->job.page, getpid(), now);
+		if (since != 0 && now - since >= PLAN_KEEPER_TIME &&
+		    is_empty(l, false))
+			_exit(0);
+	}
+	return NULL;
+}
+
+void
+backstop_start_thread(struct loop *l)
+{
+	task_thread(watch_main_thread, l);
 }

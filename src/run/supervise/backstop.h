@@ -20,5 +20,10 @@ struct backstop {
 
 /* Fill the members of EVENT that are only for the front. */
 void backstop_examine(struct loop *l, struct plan_event *event, int64_t now);
+/*
+ * For a keeper that outlives its front.  If it hangs, a thread ends it after
+ * the last process of the job, and the lease expires.
+ */
+void backstop_start_thread(struct loop *l);
 
 #endif

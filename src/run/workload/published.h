@@ -15,7 +15,15 @@ struct workload;
 
 /* Send KILL to those processes.  A walk must follow, which finds the rest. */
 void published_kill(struct workload *w);
-/* Whether all processes of a command have exited.  SENTRY is none of them. */
-bool published_is_empty(const struct workload *w, pid_t sentry);
+
+/* Which processes keep the lock once the main process has ended. */
+struct published_scope {
+	bool sparing; /* those that have left do not ... */
+	bool open;    /* ... unless they may have a descriptor that is open */
+	pid_t sentry; /* it never does */
+};
+
+/* Whether all of these have exited.  False if that is not known. */
+bool published_is_empty(const struct workload *w, struct published_scope scope);
 
 #endif

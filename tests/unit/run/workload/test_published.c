@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
-/* Which real processes die when the front kills without a walk. */
+/* Which real processes the front kills, or waits for, without a walk. */
 #include "run/workload/published.h"
 
 #include <poll.h>
@@ -179,6 +179,111 @@ TEST(a_command_dies_with_its_daemons)
 
 	NEEDS_KERNEL(proc_lists_children(), "lists of children");
 	check_kill(&command_kind, members, COUNT(members));
+}
+
+/* The main process has ended, and one other process is left. */
+struct rest {
+	const char *name;
+	struct tree_process entry; /* pid 0: it is unlisted */
+	struct published_scope scope;
+	bool command, tagged, own_session, stale, zombie, sentry;
+	bool empty;
+};
+
+#define LISTED(...) .entry = { .pid = 1, __VA_ARGS__ }
+#define LEFT(...) LISTED(.membership = MEMBERSHIP_LEFT, __VA_ARGS__)
+
+static const struct rest rests[] = {
+	{ .name = "a command's new process", .command = true },
+	{ .name = "a zombie", .command = true, .zombie = true, .empty = true },
+	{ .name = "the sentry",
+	    .command = true,
+	    .sentry = true,
+	    .empty = true },
+	{ .name = "a detached step",
+	    .command = true,
+	    LISTED(.membership = MEMBERSHIP_DETACHED),
+	    .scope.sparing = true },
+	{ .name = "a daemon",
+	    .command = true,
+	    LEFT(.outside = true),
+	    .scope.sparing = true,
+	    .empty = true },
+	{ .name = "a daemon under --wait-all",
+	    .command = true,
+	    LEFT(.outside = true) },
+	{ .name = "a daemon's reused pid",
+	    .command = true,
+	    LEFT(.outside = true),
+	    .scope.sparing = true,
+	    .stale = true },
+	{ .name = "a stranger", .empty = true },
+	{ .name = "a script's step", LISTED(.judged = true) },
+	{ .name = "its new step", .tagged = true },
+	{ .name = "its daemon", LEFT(.outside = true), .empty = true },
+	{ .name = "its forgotten daemon",
+	    .tagged = true,
+	    .own_session = true,
+	    .empty = true },
+	{ .name = "that may have the descriptor",
+	    .tagged = true,
+	    .own_session = true,
+	    .scope.open = true },
+	{ .name = "a daemon that had the descriptor",
+	    LEFT(.has_lock = true),
+	    .scope = { .sparing = true, .open = true } },
+	{ .name = "and has closed it",
+	    LEFT(.has_lock = true),
+	    .scope.sparing = true,
+	    .empty = true },
+};
+
+static void
+leave_session(void)
+{
+	setsid();
+}
+
+static bool
+is_empty(const struct rest *row, pid_t pid)
+{
+	struct tree_process root = { .pid = NOBODY,
+		.started = (uint64_t)getpid(),
+		.session = getsid(0) };
+	struct tree_process entry = row->entry;
+	struct published_scope scope = row->scope;
+	bool empty = false;
+
+	memset(&t, 0, sizeof(t));
+	t.work.kind = row->command ? &command_kind : &script_kind;
+	t.work.known = &t.known;
+	lineage_begin(&t.work.lineage, &root);
+	if (row->tagged)
+		lineage_tag(&t.work.lineage, pid);
+	entry.pid = pid;
+	if (row->entry.pid != 0)
+		tree_add(&t.known, &entry);
+	t.known.known[0].inode += row->stale;
+	scope.sentry = row->sentry ? pid : 0;
+	for (int i = 0; i < 20 && !empty; i++) /* a search can be cut short */
+		empty = published_is_empty(&t.work, scope);
+	return empty;
+}
+
+TEST(which_process_keeps_the_lock_of_a_job_that_has_ended)
+{
+	NEEDS_KERNEL(proc_lists_children(), "lists of children");
+	for (const struct rest *r = rests; r < rests + COUNT(rests); r++) {
+		pid_t pid = child_start(r->own_session ? leave_session : NULL);
+		int directory = proc_open(PROC_PATH("%d", pid));
+
+		if (r->zombie && kill(pid, SIGKILL) == 0)
+			child_await(pid, WEXITED);
+		CHECK(r->name, is_empty(r, pid), r->empty);
+		child_end(pid);
+		close(directory);
+	}
+	CHECK("no child at all", is_empty(&rests[0], NOBODY), true);
 }
 
 TEST(an_entry_is_unchanged_only_while_its_process_has_the_pid)

@@ -327,7 +327,9 @@ subprocess.call([os.environ["TOOLS"] + "/beat", "-t", os.environ["S"] + ".beat"]
 	finish
 	assert_status 137
 	assert_between $(($(now) - began)) 300 "$(stretch 1200)" ms
+	began=$(now)
 	wait_until assert_free
+	assert_took $(($(now) - began)) 0 "$(stretch 500)" "ms until the release"
 }
 
 @test "the server is gone: TERM, then KILL before the lease ends" {

@@ -234,6 +234,52 @@ has_new_keeper() { KEEPER=$(pgrep -n -P "$FRONT") && [ "$KEEPER" -ne "$1" ] && h
 	assert_frees_with 5
 }
 
+interrupt_new_step() {
+	echo >go
+	wait_until beats step.pid
+	kill -KILL "$JOB"
+	finish "$JOB"
+}
+
+# keeps_lock_for_new_step FORM HANG...: no survey has seen the step with its parent.
+keeps_lock_for_new_step() {
+	rm -f go
+	mkfifo go
+	start_job "$1" "$DAEMON"'; echo "- - 0" >beats; read -r _ <go; setsid step 2>/dev/null 3>&- 9>&-; true'
+	wait_for_survey
+	"${@:2}" interrupt_new_step
+	assert_frees_after_step
+}
+hang_once() {
+	hang
+	"$@"
+}
+
+@test "a detached step that starts while the keeper hangs is no daemon" {
+	keeps_lock_for_new_step script hang_once
+}
+
+# bats test_tags=long
+@test "nor is it under a descriptor, or if the new keeper hangs too" {
+	keeps_lock_for_new_step descriptor hang_once
+	keeps_lock_for_new_step script hang_twice
+}
+
+# bats test_tags=long
+@test "after a loss, the front kills such a step, and spares the daemon" {
+	mkfifo go
+	start_job script "$DAEMON"'; echo "- - 0" >beats; read -r _ <go; setsid step; true'
+	wait_for_survey
+	hang
+	echo >go
+	wait_until beats step.pid
+	cause loss
+	kill -KILL "$JOB"
+	assert_stopped_in_time
+	assert_frees_with 76
+	kill "$(<daemon)"
+}
+
 @test "a script that closes its descriptor frees the lock, and runs on" {
 	mkfifo go
 	start_job descriptor 'step 9>&- & read -r _ <go; exec 9>&-; wait'

@@ -94,6 +94,17 @@ lineage_interrupted(struct lineage *l, struct moment at)
 	l->unsure_to = at.ticks;
 }
 
+void
+lineage_follow(struct lineage *l, const struct lineage *published)
+{
+	if (published->daemons == 0)
+		return;
+	l->daemons = published->daemons;
+	l->incomplete = published->incomplete;
+	l->unsure_from = published->unsure_from;
+	l->unsure_to = published->unsure_to;
+}
+
 bool
 lineage_was_orphan(const struct lineage *l, const struct tree_process *p)
 {

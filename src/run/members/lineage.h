@@ -52,6 +52,8 @@ void lineage_leave(void);
 void lineage_walked(struct lineage *l, bool complete);
 /* The job was last interrupted AT, which may be zeros. */
 void lineage_interrupted(struct lineage *l, struct moment at);
+/* Go on from the walks of another process, if it has PUBLISHED its own L. */
+void lineage_follow(struct lineage *l, const struct lineage *published);
 /* Whether P, which no walk has found, had lost its parent undisturbed. */
 bool lineage_was_orphan(const struct lineage *l, const struct tree_process *p);
 /* Whether PID has the tag, or the root leads it.  This never waits for PID. */

@@ -86,6 +86,7 @@ backstop_examine(struct loop *l, struct plan_event *event, int64_t now)
 		event->blocked_at =
 		    blocked_at(&l->backstop, l->job.page, l->keeper, now);
 	l->job.work->keeper = l->keeper;
+	lineage_follow(&l->job.work->lineage, &l->job.page->lineage);
 	if (event->blocked_at != 0 ||
 	    (l->plan.stage == PLAN_REAPING && l->plan.overdue)) {
 		if (l->plan.policy->foreground)

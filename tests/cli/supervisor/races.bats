@@ -26,6 +26,8 @@ go_on() {
 @test "a service that setsid -f has started just before a signal to netflock alone has left" {
 	for FORM in command file; do
 		start_late dash 'setsid -f idle service; idle step; true'
+		pause 2000 # a young job's next regular survey could come first
+		wait_for_survey
 		unseen go_on step TERM call
 		assert_survivors service
 	done

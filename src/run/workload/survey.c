@@ -55,6 +55,12 @@ judge_and_time(void *arg, struct tree *t, size_t first)
 	add_time_since(&timed->time, began);
 }
 
+static bool
+was_judged(const struct tree *t)
+{
+	return t != NULL && t->count > 1 && t->judged > 0;
+}
+
 /* Note what can no longer be learned once the main process has died. */
 static void
 observe(struct workload *w)
@@ -62,7 +68,12 @@ observe(struct workload *w)
 	bool runs;
 
 	workload_signal_all(w, 0);
-	if (w->kind->adopted || w->stopping)
+	if (w->kind->adopted)
+		return;
+	/* Even with no process to judge, it has to note interruptions. */
+	if (!was_judged(w->known) && !was_judged(w->likely))
+		w->judge(w->judge_arg, w->known, w->known->count);
+	if (w->stopping)
 		return;
 	runs = tree_runs(&w->observer.process);
 	/* flock may yet report an interruption, and the spared be named. */

@@ -49,7 +49,8 @@ running() {
 }
 started() {
 	running "$@"
-	[ "$FORM" != link-F ] || pause 300 # its keeper also polls, which looks like a survey until one is due
+	# Unless flock waits for the command, the keeper also polls, which looks like a survey until one is due.
+	if [ "$FORM" = link-F ] || { [ "$FORM" = link ] && process_gone "$(<call)"; }; then pause 300; fi
 	wait_for_survey
 }
 # interrupt SIGNAL [shell|call|group]

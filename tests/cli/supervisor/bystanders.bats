@@ -171,7 +171,9 @@ check_ways() {
 		start bash "trap 'echo \$\$ >trap.pid; read -r _ <go; $restart' EXIT; idle step & wait"
 		started step
 		interrupt TERM group
-		started trap
+		running trap
+		# With -o, the lock and its keeper end with flock.
+		if [ "$FORM" = link-o ]; then wait_until no_keeper; else started trap; fi
 		echo >go
 		shell_ends
 		assert_survivors daemon

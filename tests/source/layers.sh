@@ -40,7 +40,7 @@ rules() {
 	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping|run/descriptor/witness|run/workload/exits ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
 	echo 'run/supervise/loop|redis/session/transport ; shutdown ; the end of a link'
 	echo 'base/os/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
-	echo 'run/supervise/renewal|run/supervise/printer|run/descriptor/holders|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
+	echo 'run/supervise/renewal|run/supervise/printer|run/supervise/backstop|run/descriptor/holders|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
 	echo 'base/os/ampersand|base/os/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/jobs/process_limit|crontab/jobs/children|crontab/mail/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
 	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/os/proc|run/workload/workload|run/workload/observer|run/workload/init ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'

@@ -43,10 +43,5 @@ int holders_expect_command(struct workload *w, bool waits, struct failure *f);
 bool holders_announce_command(struct workload *w);
 /* Give the keeper the command's wait status, before closing the descriptor. */
 void holders_report(struct workload *w, int wstatus);
-/*
- * For the front: whether a test of the marker has found the descriptor closed.
- * If not, start another in a thread.  A deferred marker is never tested.
- */
-bool holders_seen_closed(const struct workload *w);
 
 #endif

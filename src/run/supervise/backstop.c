@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include "base/os/task.h"
-#include "run/descriptor/holders.h"
 #include "run/supervise/interruption.h"
 #include "run/supervise/loop.h"
 #include "run/workload/published.h"
@@ -56,7 +55,7 @@ static void
 examine_background_job(struct loop *l, struct plan_event *event)
 {
 	struct workload *w = l->job.work;
-	bool closed = w->holders != NULL && holders_seen_closed(w);
+	bool closed = w->holders != NULL && w->kind->seen_closed(w);
 	bool open = w->holders != NULL && !closed;
 	bool exited;
 

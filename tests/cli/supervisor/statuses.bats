@@ -290,10 +290,10 @@ no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; 
 
 @test "--signal is the first signal, -k 0 is KILL at once" {
 	local file=$BATS_TEST_TMPDIR/got
-	try -T 100ms --signal USR1 "$lock" bash -c "trap 'echo USR1 >$file; exit 0' USR1; sleep 600 & wait"
+	try -T "$(stretch 100)ms" --signal USR1 "$lock" bash -c "trap 'echo USR1 >$file; exit 0' USR1; sleep 600 & wait"
 	assert_status 124
 	assert_equal "$(cat "$file")" USR1
-	try -T 100ms -k 0 "$lock" bash -c "trap 'echo TERM >>$file; exit 0' TERM; sleep 600 & wait"
+	try -T "$(stretch 100)ms" -k 0 "$lock" bash -c "trap 'echo TERM >>$file; exit 0' TERM; sleep 600 & wait"
 	assert_status 124
 	assert_equal "$(cat "$file")" USR1
 }

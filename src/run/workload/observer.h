@@ -40,7 +40,10 @@ void observer_begin(
 bool observer_has_pidfds(void);
 /* Subscribe, once, if there is a process whose pidfd will have no status. */
 void observer_subscribe(struct observer *o);
-/* Whether it has exited.  This reads nothing of the process's own. */
+/*
+ * Whether it has exited.  This reads nothing of the process's own, which could
+ * hang and delay KILL.  So without pidfds, it counts only once it is reaped.
+ */
 bool observer_has_exited(const struct observer *o);
 /* Its wait status, -1 if that is unknown, or OBSERVER_RUNNING. */
 int observer_status(struct observer *o);

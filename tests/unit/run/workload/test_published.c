@@ -270,20 +270,35 @@ is_empty(const struct rest *row, pid_t pid)
 	return empty;
 }
 
+static void
+check_rest(const struct rest *r)
+{
+	pid_t pid = child_start(r->own_session ? leave_session : NULL);
+	int directory = proc_open(PROC_PATH("%d", pid));
+
+	if (r->zombie && kill(pid, SIGKILL) == 0)
+		child_await(pid, WEXITED);
+	CHECK(r->name, is_empty(r, pid),
+	    r->empty && (!r->zombie || observer_has_pidfds()));
+	child_end(pid);
+	close(directory);
+}
+
 TEST(which_process_keeps_the_lock_of_a_job_that_has_ended)
 {
 	NEEDS_KERNEL(proc_lists_children(), "lists of children");
-	for (const struct rest *r = rests; r < rests + COUNT(rests); r++) {
-		pid_t pid = child_start(r->own_session ? leave_session : NULL);
-		int directory = proc_open(PROC_PATH("%d", pid));
-
-		if (r->zombie && kill(pid, SIGKILL) == 0)
-			child_await(pid, WEXITED);
-		CHECK(r->name, is_empty(r, pid), r->empty);
-		child_end(pid);
-		close(directory);
-	}
+	for (const struct rest *r = rests; r < rests + COUNT(rests); r++)
+		if (!r->tagged)
+			check_rest(r);
 	CHECK("no child at all", is_empty(&rests[0], NOBODY), true);
+}
+
+TEST(which_tagged_process_keeps_that_lock)
+{
+	NEEDS_KERNEL(lineage_can_tag(), "a writable RLIMIT_LOCKS");
+	for (const struct rest *r = rests; r < rests + COUNT(rests); r++)
+		if (r->tagged)
+			check_rest(r);
 }
 
 TEST(an_entry_is_unchanged_only_while_its_process_has_the_pid)

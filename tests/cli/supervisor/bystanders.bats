@@ -148,7 +148,9 @@ check_ways() {
 @test "so does its detached step, but no service that the job has started outside it" {
 	start dash 'setsid idle a & nohup idle b >log 2>&1 & timeout 600 sh -c "setsid idle step; true"; exit'
 	started a b step
-	kill -ALRM "$(named timeout)"
+	# A survey between the ends of sh and of the job would find an orphan before any interruption, which leaves.
+	expire() { kill -ALRM "$(named timeout)" && shell_ends; }
+	unseen expire
 	assert_kept_for step
 	assert_survivors a b
 }

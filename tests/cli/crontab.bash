@@ -6,7 +6,8 @@ load "$TESTS/cli/health"
 load "$TESTS/cli/schedule"
 
 setup_file() { clock_setup_file; }
-setup() {
+setup() { crontab_setup; }
+crontab_setup() {
 	schedule_setup
 	cd "$BATS_TEST_TMPDIR" || return
 	FILE=shop.cron LINK=$PWD/link

@@ -6,7 +6,7 @@ load contract
 
 # A quorum notices a reset only at its next renewal, hence the short leases.
 
-# assert_was_reset PID: a run whose command died of SIGTERM. A lock in a file gives 143 for that, as in release 1.0.0.
+# assert_was_reset PID: a run whose command died of SIGTERM. A lock in a file gives 143 for that.
 assert_was_reset() {
 	wait_until process_gone "$1"
 	finish "$1"

@@ -37,7 +37,7 @@ from tap import MISSING_PRIVILEGE, Tap  # noqa: E402
 NETFLOCK = os.path.abspath(chaos.NETFLOCK)
 KILL_AFTER = 5  # the default; all times are in seconds
 LATE = 3  # for KILL: in this time, the whole group gets 0.3 s of a processor
-IDLE = 4  # for the hand-over, which follows a search of the host: about twice what 1.5.0 needs under the link
+IDLE = 4  # for the hand-over, which follows a search of the host
 STEADY = 4  # under the limit before the stop; the manual promises nothing on a host that has suddenly slowed down
 MAX_RUNTIME = 12
 

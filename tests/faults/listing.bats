@@ -109,7 +109,7 @@ assert_listed_once() { # STATUS
 	done
 }
 
-@test "it does so with the permissions of 1.2.0" {
+@test "it does so without the permission for CLUSTER NODES" {
 	local name
 	needs_setting latency-tracking # Redis 6 cannot forbid a subcommand
 	for name in a b c d; do ok "$name" ACL SETUSER old on '>secret' '~*' '&*' +@all '-cluster|nodes'; done

@@ -42,8 +42,6 @@ def main():
     words = vocabulary(sys.argv[3:])
     commands = [form.format(word) for word in words for form in FORMS]
     commands += [random_command(words) for _ in range(int(sys.argv[2]))]
-    # After a line with a user field, 1.3.0 can refuse "-n" as another user.
-    commands = ["-n ./job", "-n nice job", *(command for command in commands if not command.startswith("-n "))]
     for command in commands:
         if random.random() < 0.02:
             print(random.choice(VARIABLES))

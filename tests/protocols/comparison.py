@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Run one request with the scripts of a release and with ours, on the same data and at the same time."""
+"""Run one request with reference scripts and with those under test, on the same data and at the same time."""
 
 import collections
 import re
@@ -52,11 +52,11 @@ def differences(old, new):
 
 
 class Comparison:
-    """SERVER has our scripts, and SOURCES those of the release."""
+    """SERVER has the scripts under test, and SOURCES the reference."""
 
     def __init__(self, server, sources):
         self.server = server
-        self.released = {op: server.do('SCRIPT', 'LOAD', sources[op]) for op in OPERATIONS}
+        self.reference = {op: server.do('SCRIPT', 'LOAD', sources[op]) for op in OPERATIONS}
         # The scripts do not count a subscription to a pattern.
         self.subscriber = server.connect()
         self.subscriber.do('PSUBSCRIBE', '*')
@@ -78,11 +78,11 @@ class Comparison:
         self.server.do('EVAL', RESTORE, 0, self.saved)
 
     def run(self, op, keys, words, full=False, connection=None):
-        """The release's outcome and ours, which stays until undo().  FULL denies memory to the request."""
+        """The reference outcome and ours, which stays until undo().  FULL denies memory to the request."""
         drain(self.subscriber)
         self.saved = self.server.do('EVAL', SAVE, 0)
         outcomes = []
-        for sha in (self.released[op], self.server.sha[op]):
+        for sha in (self.reference[op], self.server.sha[op]):
             self.undo()
             outcomes.append(self.outcome(connection or self.server.connection, [sha, len(keys), *keys, *words], full))
         return outcomes

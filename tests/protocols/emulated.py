@@ -12,14 +12,14 @@ it has in Redis' own Lua 5.1. tools/lua54.py says what is emulated.
 Each command of a script takes a round trip here, so --no-crowds leaves out the tests that name a number of 100 or more.
 """
 
-import json
 import os
 import re
 import sys
 
 sys.dont_write_bytecode = True
+import compared_histories  # noqa: E402
 import directed  # noqa: E402
-import released  # noqa: E402
+from compared_histories import SEED  # noqa: E402
 from comparison import Comparison  # noqa: E402
 from harness import HERE, PATIENCE, Connection, Server, Tap, pace, scripts  # noqa: E402
 
@@ -62,19 +62,7 @@ class EmulatedServer(Server):
         return EmulatedConnection(self.address, PATIENCE * pace.factor())
 
 
-def unordered(field, text):
-    """A holder of format 1 is a JSON object, whose members cjson writes in the order of next()."""
-    return json.dumps(json.loads(text), sort_keys=True) if field.startswith('h:') and text.startswith('{') else text
-
-
 class LuaComparison(Comparison):
-    def data(self):
-        data = super().data()
-        for key in data.values():
-            if isinstance(key.value, dict):
-                key.value.update({field: unordered(field, text) for field, text in key.value.items()})
-        return data
-
     def outcome(self, connection, request, full):
         outcome = super().outcome(connection, request, full)
         # Each server words its errors differently.
@@ -84,13 +72,13 @@ class LuaComparison(Comparison):
 def compare(server, tap, count):
     if PRODUCT == 'garnet':
         # It needs that permission where Redis needs only SET (expiring.lua).
-        released.COMMANDS = released.COMMANDS.replace(' pexpire', '')
+        compared_histories.COMMANDS = compared_histories.COMMANDS.replace(' pexpire', '')
     # With another SHA-1, a script runs in Redis.
     comparison = LuaComparison(server, {op: ORDERED_NEXT + source for op, source in scripts().items()})
-    for name, history in released.KINDS:
-        difference, counts = released.first_difference(history, comparison, count, [released.SEED])
+    for name, history in compared_histories.KINDS:
+        difference, counts = compared_histories.first_difference(history, comparison, count, [SEED])
         tap.check(not difference, f'random histories of {name} have the same outcomes as in Lua 5.1', difference)
-        tap.note(f'{counts.total()} requests, seed {released.SEED}')
+        tap.note(f'{counts.total()} requests, seed {SEED}')
 
 
 def main(words):

@@ -1,24 +1,21 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=protocol,crontab,releases
-"""With more hosts than the main list has room for, a roster knows what it knows in 1.4.0 (TAP).
+# suite: tier=full area=protocol,crontab
+"""With more hosts than the main list has room for, a roster knows as much as with a single list (TAP).
 
 usage: large_fleet.py [histories]
 
-Each request of a random history goes to two rosters: one with the released script, and one with ours.
+Each request of a random history goes to two rosters: one whose main list has room for all hosts, and a normal one.
 """
 
 import random
 import sys
-from pathlib import Path
 
 sys.dont_write_bytecode = True
-from harness import HERE, Server, Tap  # noqa: E402
-from released import SEED  # noqa: E402
+from compared_histories import SEED  # noqa: E402
+from harness import Server, Tap, scripts  # noqa: E402
 from roster_requests import LIFE_MS, MINUTE, NAMES  # noqa: E402
 
-# The last release without an overflow.
-RELEASED = Path(HERE, '../../build/released/2378856f/build/lua')
 HOSTS = [f'0 web{number}' for number in range(24)]
 STEPS = 400
 
@@ -35,13 +32,13 @@ class Roster:
         return [line.split() for line in sorted(lines.splitlines()) if int(line.split()[0]) >= self.server.now_ms()]
 
     def knowledge(self):
-        """The state, the live hosts, and their versions as older releases see them."""
+        """The state, the live hosts, and the versions in the main list."""
         state, hosts, entries = self.call('read')[3:6]
         versions = {words[1] for words in self.live(self.server.do('HGET', self.key, 'hosts'))}
         return state, self.live(hosts), self.live(entries), versions
 
 
-def requests(rnd, server, released):
+def requests(rnd, server, plain):
     """The requests of one pass at a time.  Mostly a host has the current file."""
     current = 'a.0'
     for _ in range(STEPS):
@@ -51,7 +48,7 @@ def requests(rnd, server, released):
         sender = rnd.choice(HOSTS), version
         content = version[0] + rnd.choice(19 * '0' + '1')
         yield 'visit', *sender, LIFE_MS, content, f'0 {int(rnd.random() < .05)} 0 root UTC', -1, -1
-        revision, _, updated = released.call('read')[3].split()[:3]
+        revision, _, updated = plain.call('read')[3].split()[:3]
         if rnd.random() < .1:
             yield 'take', *sender, revision, updated
         yield 'list', *sender, NAMES[version]
@@ -64,8 +61,7 @@ def compare(server, rosters, seed):
     server.do('FLUSHALL')
     used = 0
     for request in requests(random.Random(seed), server, rosters[0]):
-        # The release has at most four results.
-        old, new = ((roster.call(*request)[7:11], *roster.knowledge()) for roster in rosters)
+        old, new = ((roster.call(*request)[7:], *roster.knowledge()) for roster in rosters)
         if old != new:
             return f'seed {seed}: {request}: {[pair for pair in zip(old, new) if pair[0] != pair[1]]}', used
         used += len(new[2]) > server.do('HGET', 'new', 'hosts').count('\n')
@@ -74,10 +70,11 @@ def compare(server, rosters, seed):
 
 def main(count=10):
     server, tap = Server(), Tap(timed=True)
-    released = server.do('SCRIPT', 'LOAD', (RELEASED / 'roster.lua').read_text())
-    rosters = Roster(server, released, 'old'), Roster(server, server.sha['roster'], 'new')
+    plain = server.do('SCRIPT', 'LOAD', scripts()['roster'].replace('MAIN_SIZE = 8', 'MAIN_SIZE = 99'))
+    rosters = Roster(server, plain, 'old'), Roster(server, server.sha['roster'], 'new')
     differences, used = zip(*(compare(server, rosters, SEED * count + number) for number in range(count)))
     tap.check(not any(differences), 'both rosters know the same after each request', max(differences))
+    tap.check(not server.do('HEXISTS', 'old', 'overflow'), 'the single list has no overflow')
     tap.check(sum(used) > count * STEPS, 'most requests meet an overflow', str(used))
     sys.exit(tap.finish())
 

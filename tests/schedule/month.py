@@ -96,7 +96,7 @@ class Month(Simulation):
     """Each plan_*() puts the actions of one incident on the agenda of a window."""
 
     names = "abc"  # of the hosts
-    jobs, skews, program = JOBS, SKEWS, NETFLOCK
+    jobs, skews = JOBS, SKEWS
     hang_chance = 0.15  # for each window
 
     def __init__(self, zone, begin, end, seed, switches=False):
@@ -114,7 +114,7 @@ class Month(Simulation):
         self.server = self.start_server()
         self.settings.update(SLEEPSHIM_RETRIES="1", SLEEPSHIM_HANGING="1")
         kinds = [Passes, Loop, *(self.rng.choice((Passes, Loop)) for _ in self.names[2:])]
-        self.hosts = {name: self.add(kind, Host(name, program=self.program)) for name, kind in zip(self.names, kinds)}
+        self.hosts = {name: self.add(kind, Host(name)) for name, kind in zip(self.names, kinds)}
         for host in self.names:
             self.install(host, self.release)
             self.set_endings(host, {})
@@ -133,7 +133,7 @@ class Month(Simulation):
             print(utc(self.now), *words, file=sys.stderr)
 
     def operator_program(self):
-        return self.program
+        return NETFLOCK
 
     def netflock(self, *words, program=None):
         return subprocess.run([program or self.operator_program(), *words], text=True, capture_output=True,
@@ -331,9 +331,9 @@ class Month(Simulation):
         start = Start(self.now, event.value, event.host, status=3 if ending == FAIL else 0,
                       plain=self.is_plain(event.job, event.host), end=math.inf if ending == HANG else self.now,
                       quiet=isinstance(machine, Passes) and not machine.host.as_cron,
-                      minute=event.clock // MINUTE, judged=machine.host.program == self.program)
+                      minute=event.clock // MINUTE)
         if start.status and start.plain:
-            table = self.netflock("status", "shop", program=self.program).stdout
+            table = self.netflock("status", "shop", program=NETFLOCK).stdout
             start.shown = bool(re.search(rf"^shop/\S*{event.job}.* exit 3 +{event.host} ", table, re.MULTILINE))
         self.oracle.jobs[event.job].starts.append(start)
         self.incidents["start with --as-cron"] += machine.host.as_cron

@@ -46,7 +46,6 @@ class Start:
     end: float = 0  # math.inf while it hangs
     shown: bool = False  # the table had its tolerated status
     minute: int = 0  # by the clock of its host
-    judged: bool = True  # its host has the program under test
 
     @property
     def failed(self):
@@ -186,12 +185,11 @@ class Oracle:
                 yield f"missing hand-over: {host} has failed {len(failures)} runs, and starts another at {utc(now)}"
             if next_host != host and success and not is_failing and self.is_undisturbed(host, success.time, now):
                 yield f"false hand-over: {host} has a success at {utc(success.time)}, but {next_host} starts the next"
-            is_judged = all(start.judged for start in group)
-            if next_host != host or not is_judged:
+            if next_host != host:
                 host, success, failures = next_host, None, []
-            if is_judged and any(start.status == 0 for start in group):
+            if any(start.status == 0 for start in group):
                 success, failures = group[0], []
-            elif is_judged:
+            else:
                 failures += [start for start in group if start.failed]
 
     def alarm_faults(self):

@@ -163,7 +163,7 @@ assert_name() {
 }
 two_of_ours() { [ "$(ours | wc -l)" = 2 ]; }
 
-# Release 1.1.0 pings this address, which has the FNV-1a hash of the name.
+# The last release pings this address, which has the FNV-1a hash of the name.
 @test "the address of a keeper's ping socket is the released one" {
 	exec 9>"$FILE"
 	"$NETFLOCK" --name ping-address 9 3>&- 4>&-

@@ -71,8 +71,8 @@ assert_no_failure() {
 	end_survivor
 }
 
-check_reset_by_release() { # COMMIT
-	use_release "$1"
+@test "1.6.0 reads and resets a lock that is kept after a failure" {
+	use_release
 	leave_detached "$NETFLOCK" --schedule @yearly "$lock"
 	wait_until has_failed
 	old is_named
@@ -83,11 +83,6 @@ check_reset_by_release() { # COMMIT
 	try status --check "$lock"
 	assert_output_matches "^$lock: failed with status 76"
 }
-@test "1.6.0 reads and resets a lock that is kept after a failure" { check_reset_by_release 0d2e9024; }
-# bats test_tags=long
-@test "1.5.0 reads and resets a lock that is kept after a failure" { check_reset_by_release 0f13ed68; }
-# bats test_tags=long
-@test "1.4.0 reads and resets a lock that is kept after a failure" { check_reset_by_release 2378856f; }
 
 @test "a tolerated status raises no alarm" {
 	printf '%s\n' 'MAILTO=""' "HOME=$PWD" \

@@ -15,7 +15,7 @@
 #define OF_RESET \
 	OF_RELEASE, OPTION_WAIT, OPTION_REASON, OPTION_NOW, OPTION_WAITERS
 
-/* No subcommand is added in 1.x: a lock of that name would change meaning. */
+/* Add no subcommand: a lock of that name would change meaning. */
 const struct options_form forms[] = {
 	/* Its help and its errors also cover the next three forms. */
 	{ .name = "run",

@@ -326,7 +326,7 @@ make_json(char *line, size_t size, enum message_event event, const char *name,
 		json_number(&j, "held_ms", f->held_ms);
 		json_number(&j, "status", f->status);
 		json_number(&j, "fence", f->fence);
-		/* Log consumers written for 0.1 read this key. */
+		/* netflock-logs(7) lists both keys. */
 		json_text(&j, "text", what->at, len);
 		json_close(&j, '{');
 		if (text.len < size || (len == 0 && facts == NULL))

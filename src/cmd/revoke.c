@@ -238,7 +238,7 @@ send_home(struct revoke *r, const struct snapshot *lock, struct failure *f)
 	else
 		do {
 			result = operator_reset(&r->server, &removal, f);
-			if (result == RESULT_OK || result == RESULT_BUSY)
+			if (result == RESULT_OK)
 				r->sent_home += removal.home;
 		} while (
 		    result == RESULT_OK && removal.home == WAITERS_AT_A_TIME);

@@ -166,7 +166,7 @@ def check_requests(node, words_of, expected):
 
 
 def check_split_renewal(c, holder):
-    """Each part is extended by LEASE, and has the ttl that 1.0.0 needs to leave it so."""
+    """Each part is extended by LEASE, and has the ttl that keeps it from being cut."""
     least = time.time_ns() // 1000000 + LEASE
     shares = holder.fields['limit'] != 1
     for key in holder.keys:

@@ -13,10 +13,7 @@ int signal_number(const char *text);
 /* "TERM" for SIGTERM; a number as text for what has no name. */
 const char *signal_name(int number);
 
-/*
- * A reset of a file lock is SIGTERM, queued with this value.  Release 1.0.0
- * takes it for a plain SIGTERM.
- */
+/* A reset of a file lock is SIGTERM, queued with this value. */
 #define SIGNAL_RESET_VALUE 0x6e667273
 #define SIGNAL_RESET ((union sigval){ .sival_int = SIGNAL_RESET_VALUE })
 /* The same for a shutdown (design.md: a shutdown). */

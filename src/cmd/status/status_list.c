@@ -249,7 +249,7 @@ list_literal(struct status_list *l, const struct view *v, struct failure *f)
 	if (view_is_unknown(v) && !only_echoes)
 		result =
 		    crontabs_read(l->server, ROSTER_READ_NAMES, &roster, f);
-	if (result == RESULT_OK && roster.host_count > 0) {
+	if (result == RESULT_OK && roster.host_count + roster.names.count > 0) {
 		result = l->of_jobs ? list_crontab_jobs(l, &roster, f)
 				    : show_crontab(l, v, &roster, f);
 	} else if (result != RESULT_INTERRUPTED) {

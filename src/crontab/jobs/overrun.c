@@ -7,7 +7,7 @@
 #include "run/job.h"
 #include "run/report.h"
 
-/* Without --as-cron, a pass must not send a mail that 1.3.0 did not. */
+/* Without --as-cron, a pass from cron is silent, since cron would mail it. */
 bool
 overrun_is_reported(const struct overrun_facts *facts)
 {

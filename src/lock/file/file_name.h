@@ -3,8 +3,8 @@
  * The file of a lock.  What cannot stand in a file's name is written %2F, and so
  * is a dot at the beginning, since "." and ".." are directories.
  *
- * Release 1.0.0 locks only that encoded name, and flock(1) the literal one.  So
- * a name such as ".app.lock" or "50%" has two files, and a holder locks both.
+ * flock(1) locks the literal name.  So a name such as ".app.lock" or "50%" has
+ * two files, and a holder locks both (netflock-files(7)).
  */
 #ifndef FILE_NAME_H
 #define FILE_NAME_H

@@ -303,7 +303,7 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 		put(t, "v");
 	if (want->handback)
 		return;
-	/* The scripts of all releases look for k at the end. */
+	/* In the order of protocol.md, "Notes". */
 	if (want->schedule != NULL || want->due_ms > 0)
 		text_format(t, "d%" PRId64 "%c", want->due_ms, '\0');
 	if (want->summary_ms < 0)

@@ -66,7 +66,7 @@ is_tolerated(const struct plan *p, const struct plan_verdict *v)
 static void
 judge_run(const struct plan *p, struct plan_verdict *v)
 {
-	/* Release 1.0.0 documents this status for the reset of a file lock. */
+	/* netflock-files(7) has this status for the reset of a file lock. */
 	bool terminated =
 	    p->lock == PLAN_FILE_RESET && v->status == 128 + SIGTERM;
 

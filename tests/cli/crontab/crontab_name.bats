@@ -172,21 +172,16 @@ as() { REDISCLI_AUTH=PASSWORD try --user "$@"; }
 	assert_noted 'a 02 02:05' 'a 02 02:05'
 }
 
-@test "a rerun runs a job that is never due, or has its name from 1.3.0, but no bad or local line" {
-	local former
-	crontab '@daily ./note distant'
-	former=$(names)
-	crontab "$(entry off '0 0 31 2 *')" '# netflock: distant' '' '@daily ./note distant' "$(entry boot @reboot)"
+@test "a rerun runs a job that is never due, but no bad or local line" {
+	crontab "$(entry off '0 0 31 2 *')" "$(entry boot @reboot)"
 	clock 03:15:00
-	for name in shop/off "$former"; do
-		try --crontab "$FILE" --as-cron --rerun "$name"
-		assert_status 0
-	done
+	try --crontab "$FILE" --as-cron --rerun shop/off
+	assert_status 0
 	try --crontab "$FILE" --as-cron --rerun shop/boot
 	assert_status 64
 	assert_said_only no-crontab-job job=shop/boot "file=$FILE"
 	try --crontab "$FILE" --rerun shop/boot
 	assert_status 78
 	assert_said no-crontab-job job=shop/boot
-	assert_noted 'off 02 03:15' 'distant 02 00:00'
+	assert_noted 'off 02 03:15'
 }

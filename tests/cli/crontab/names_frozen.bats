@@ -66,7 +66,7 @@ compare_section() { # N USER
 	cat report - <<-EOF
 		Servers store the names of crontab jobs, so a name must never change.  If two releases name a job
 		differently, each due time runs twice, and the job loses its history and its pause.
-		Fix the code, not the corpus.  src/crontab/parse/frozen.h says how to improve masking without renaming jobs.
+		Fix the code, not the corpus.
 	EOF
 	return 1
 }

@@ -15,7 +15,7 @@ length = tonumber(length or tail.ttl)
 -- Most leases are stored with the TAIL as it was sent, so the job has no settings to put into it.
 local first = not is_part and store.read(KEYS[1])
 if not first or first.tail.text ~= tail.text then tail = require('history/settings').apply(tail) end
--- The scripts of all releases cut a lease to its stored ttl (rules.md: a clock set back).
+-- A lease is cut to its stored ttl (rules.md: a clock set back).
 if length > tail.ttl then
   local tail_writer = require('storage/tail_writer')
   tail = tail_writer.with_note(tail_writer.new({ttl = length}, tail), 'requested_ttl', tail.ttl)

@@ -3,7 +3,7 @@
 -- version, and the main list cannot keep them all.
 --
 -- The field `parked` lists them.  Their job names move from `names:VERSION` to `parked:VERSION`: a pass may
--- remove those names from `watched`, and each release adds them again only if `names:VERSION` is missing.
+-- remove those names from `watched`, and they are added again only if `names:VERSION` is missing.
 
 local fields = require('crontab/fields')
 local versions = require('crontab/versions')

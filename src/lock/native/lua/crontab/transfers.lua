@@ -91,7 +91,7 @@ local function decode(text, key)
     summary = text:sub(summary_at), summary_life = summary_life}
 end
 
--- A host without the roster, or with netflock 1.3.0, may have run the counterpart already.
+-- A host without the roster may have run the counterpart already.
 local function is_as_recent(own, claim)
   if not own or own.count == 0 then return false end
   if own.due ~= claim.due then return own.due > claim.due end

@@ -5,6 +5,7 @@
 local entries = require('crontab/entries')
 local fields = require('crontab/fields')
 local hosts = require('crontab/hosts')
+local overflow = require('crontab/overflow')
 local versions = require('crontab/versions')
 
 local views = {}
@@ -19,7 +20,7 @@ end
 function views.all()
   local last_visit = 0
   if hosts.main[1] then last_visit = entries.seen(hosts.main[1]) end
-  local shown = entries.filter(hosts.overflow(), function(entry)
+  local shown = entries.filter(overflow.all(), function(entry)
     return entries.is_live(entry) or entry.expires >= last_visit
   end)
   return append(fields.get('hosts'), fields.get('members'), shown)
@@ -27,7 +28,7 @@ end
 
 -- The main list, and the host NAME.
 function views.main(name)
-  return append(fields.get('hosts'), fields.get('members'), {hosts.find_in_overflow(name)})
+  return append(fields.get('hosts'), fields.get('members'), {overflow.find(name)})
 end
 
 -- The host NAME, the ACTIVE one, and those that have the jobs of VERSION in another time zone.
@@ -39,7 +40,7 @@ function views.of_pass(name, version, active)
   local function encode(list)
     return entries.encode(entries.filter(list, function(entry) return names[entry.name] end))
   end
-  return append(encode(versions.hosts), encode(hosts.main), {hosts.find_in_overflow(name)})
+  return append(encode(versions.hosts), encode(hosts.main), {overflow.find(name)})
 end
 
 return views

@@ -26,7 +26,7 @@ end
 local function archive(key, run, keep)
   local tail, released = run.tail, run.state == record.ENDED
   local ran = released or run.state == record.HELD or run.state == record.RESET
-  -- 1.0.0 keeps no summary, and so has no note for it.
+  -- A run that 1.0.0 has stored has no such note, and is not in the summary.
   local is_counted = released and tail.status and tail.keep_summary ~= nil and not tail.uncounted
   if ran and not is_counted then require('history/count_late')(key, run) end
   if released and not tail.damaged then

@@ -1,6 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The keys that describe a job, beside those of its lock (protocol.md, "Keys").  Their suffixes
--- begin with ':freed:', since 1.0.0 reports any other new one as foreign.  A new key also needs a
+-- The keys that describe a job, beside those of its lock (protocol.md, "Keys").  A new key also needs a
 -- group in lifecycle.lua.
 
 local SCHEDULE = ':freed:#schedule'

@@ -33,8 +33,7 @@ function tail_writer.note(name, value)
   return LETTERS[name] .. (value or '-') .. '\0'
 end
 
--- TAIL with VALUE in the note NAME, or without that note if VALUE is nil.  A new note comes last,
--- because the scripts of 1.1.0 and 1.2.0 look for some notes only at the end.
+-- TAIL with VALUE in the note NAME, or without that note if VALUE is nil.  A new note comes last.
 function tail_writer.with_note(tail, name, value)
   if tail.damaged then return tail end
   local text, note = tail.text, tail_writer.note(name, value)

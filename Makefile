@@ -159,7 +159,7 @@ include tests/runner/rules.mk
 
 demo: $B/netflock
 	@NETFLOCK=$(here)/$B/netflock sh contrib/demo.sh
-# The files of this commit, release 1.0.0, are exempt.
+# The files of this commit are exempt.
 LINT_BASE := 02ab648
 lint:
 	@LINT_BASE=$(LINT_BASE) COMPILE='$(CC) -O2 $(warnings) $(harden)' bash tests/source/lint.sh $(preprocess) $(CPPFLAGS) -iquote tests/unit -Isrc
@@ -242,7 +242,7 @@ help:
 # help:   check-servers   the tests on each server of Debian's archive (SERVERS chooses)
 # help:   check-sid       quick tests, warnings and static file in Debian sid (as root)
 # help:   check-trixie    all tests on Debian 13 and sid (RELEASES chooses)
-# help:   lint            the linters and -Werror, on the files added since 1.0.0
+# help:   lint            the linters and -Werror, on the files added since LINT_BASE
 # help:   asan, tsan      the tests with the address or the thread sanitizer
 # help:                   (asan includes UBSan; check-sanitizers is the part that CI runs)
 # help:   valgrind        the unit and command line tests under valgrind

@@ -72,6 +72,20 @@ beta held ops@db3:4711 DUR DUR 0 FENCE pg_dump"
 	assert_matches "$(head -1 <<<"$output")" "^NAME +STATE +HOLDER +HELD FOR +LEASE +WAITERS +FENCE +COMMAND$"
 }
 
+@test "names with emoji and East Asian letters are aligned, whatever the locale" {
+	local name locale
+	for name in abcd e✅f g❌h 日本; do put_holder "$name" t1; done
+	for locale in LC_ALL={C,POSIX,C.UTF-8,xx_XX.UTF-8} LANG=C; do
+		run --separate-stderr env -u LANG -u LC_ALL "$locale" "$NETFLOCK" status
+		assert_status 0
+		assert_equal "$(sed -E 's/(STATE|held).*/\1/' <<<"$output")" "NAME  STATE
+abcd  held
+e✅f  held
+g❌h  held
+日本  held" "with $locale"
+	done
+}
+
 @test "the table is whole where there is no terminal, and fits the width that COLUMNS says" {
 	put_holder "a-rather-long-name-of-a-lock-that-somebody-made-up" t1 host db3.a-long-domain.example.com \
 		command "/usr/local/sbin/backup --full --to /srv/backup/2026"

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/text/utf8.h"
 
+#include <locale.h>
 #include <stdio.h>
 #include <string.h>
+#include <wchar.h>
 
 struct range {
 	uint32_t first, last;
@@ -32,54 +34,6 @@ static const struct range spaces[] = {
 	{ 0x205f, 0x2060 }, /* mathematical space, word joiner */
 	{ 0x3000, 0x3000 }, /* ideographic space */
 	{ 0xfeff, 0xfeff }, /* byte order mark */
-};
-
-/* The common blocks of marks that sit on the character before them. */
-static const struct range combining[] = {
-	{ 0x0300, 0x036f },
-	{ 0x0483, 0x0489 },
-	{ 0x0591, 0x05bd },
-	{ 0x0610, 0x061a },
-	{ 0x064b, 0x065f },
-	{ 0x0900, 0x0902 },
-	{ 0x093c, 0x093c },
-	{ 0x0941, 0x0948 },
-	{ 0x094d, 0x094d },
-	{ 0x0e31, 0x0e31 },
-	{ 0x0e34, 0x0e3a },
-	{ 0x0e47, 0x0e4e },
-	{ 0x1ab0, 0x1aff },
-	{ 0x1dc0, 0x1dff },
-	{ 0x200b, 0x200d },
-	{ 0x20d0, 0x20ff },
-	{ 0x302a, 0x302d },
-	{ 0x3099, 0x309a },
-	{ 0xfe00, 0xfe0f },
-	{ 0xfe20, 0xfe2f },
-	{ 0x1f3fb, 0x1f3ff },
-	{ 0xe0100, 0xe01ef },
-};
-
-/* East Asian Wide and Fullwidth, and what terminals show as emoji. */
-static const struct range wide[] = {
-	{ 0x1100, 0x115f },
-	{ 0x231a, 0x231b },
-	{ 0x23e9, 0x23ec },
-	{ 0x2e80, 0x303e },
-	{ 0x3041, 0x33ff },
-	{ 0x3400, 0x4dbf },
-	{ 0x4e00, 0xa4cf },
-	{ 0xa960, 0xa97c },
-	{ 0xac00, 0xd7a3 },
-	{ 0xf900, 0xfaff },
-	{ 0xfe30, 0xfe6f },
-	{ 0xff00, 0xff60 },
-	{ 0xffe0, 0xffe6 },
-	{ 0x1f300, 0x1f64f },
-	{ 0x1f680, 0x1f6ff },
-	{ 0x1f900, 0x1f9ff },
-	{ 0x1fa70, 0x1faff },
-	{ 0x20000, 0x3fffd },
 };
 
 #define COUNT(ranges) (sizeof(ranges) / sizeof((ranges)[0]))
@@ -214,6 +168,24 @@ utf8_escape(char *dst, size_t size, const char *src, size_t len)
 	return used;
 }
 
+/* glibc's wcwidth(3) knows only ASCII unless the thread has a UTF-8 locale. */
+static size_t
+width_of(uint32_t character)
+{
+	static locale_t utf8; /* 0 if the system lacks it: no change then */
+	static bool loaded;
+	locale_t previous;
+	int width;
+
+	if (!loaded)
+		utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+	loaded = true;
+	previous = uselocale(utf8);
+	width = wcwidth((wchar_t)character);
+	(void)uselocale(previous);
+	return width >= 0 ? (size_t)width : 1;
+}
+
 /* Columns of the character at TEXT; *N is how many bytes it takes. */
 static size_t
 step(const char *text, size_t len, size_t *n)
@@ -223,11 +195,7 @@ step(const char *text, size_t len, size_t *n)
 	*n = utf8_decode(text, len, &c);
 	if (*n == 0)
 		*n = 1;	/* and C is still 0 */
-	if (c < 0x300)
-		return 1;
-	if (is_among(combining, COUNT(combining), c))
-		return 0;
-	return is_among(wide, COUNT(wide), c) ? 2 : 1;
+	return c < 0x80 ? 1 : width_of(c);
 }
 
 size_t

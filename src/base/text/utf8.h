@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Text that came from outside, one character at a time: is it well-formed,
- * would it show, and how wide is it on a terminal.  Knows no locale: what we
- * print is UTF-8.
+ * would it show, and how wide is it on a terminal.  The user's locale has no
+ * effect: what we print is UTF-8.
  */
 #ifndef UTF8_H
 #define UTF8_H
@@ -39,8 +39,9 @@ bool utf8_is_utf16(const char *text, size_t len);
  */
 size_t utf8_escape(char *dst, size_t size, const char *src, size_t len);
 /*
- * Columns of TEXT: a character takes none if it combines, two if it is East
- * Asian or an emoji.  A byte that is no character counts as one.
+ * Columns of TEXT, by wcwidth(3) in the locale C.UTF-8, which the first
+ * non-ASCII character loads; so only one thread may measure text.  A character
+ * that the C library does not know counts as one, as does an invalid byte.
  */
 size_t utf8_columns(const char *text, size_t len);
 /* How many bytes of TEXT fit into that many columns. */

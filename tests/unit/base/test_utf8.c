@@ -274,26 +274,6 @@ is_space(uint32_t c)
 	return utf8_spaces(text) == len;
 }
 
-static size_t
-columns_of(uint32_t c)
-{
-	char bytes[4];
-
-	return utf8_columns(bytes, utf8_encode(bytes, c));
-}
-
-static bool
-combines(uint32_t c)
-{
-	return columns_of(c) == 0;
-}
-
-static bool
-is_wide(uint32_t c)
-{
-	return columns_of(c) == 2;
-}
-
 static void
 controls_and_invisible_formatting_are_hidden_but_not_their_neighbours(
     void **state)
@@ -321,20 +301,43 @@ spaces_include_the_invisible_ones_but_no_line_ends(void **state)
 }
 
 static void
-marks_take_no_column_and_east_asian_blocks_take_two(void **state)
+the_width_of_a_character_does_not_depend_on_the_locale(void **state)
 {
-	static const uint32_t marks[] = { 0x300, 0x36f, 0x483, 0x489, 0x591,
-		0x5bd, 0x64b, 0x65f, 0xe34, 0xe3a, 0x200b, 0x200d, 0x20d0,
-		0x20ff, 0x3099, 0x309a, 0xfe00, 0xfe0f, 0x1f3fb, 0x1f3ff,
-		0xe0100, 0xe01ef };
-	static const uint32_t wide[] = { 0x1100, 0x115f, 0x231a, 0x231b, 0x2e80,
-		0x303e, 0x3041, 0x4dbf, 0x4e00, 0xa4cf, 0xac00, 0xd7a3, 0xf900,
-		0xfaff, 0xff00, 0xff60, 0x1f300, 0x1f64f, 0x1f680, 0x1f6ff,
-		0x20000, 0x3fffd };
+	static const struct {
+		uint32_t character;
+		size_t columns;
+	} rows[] = {
+		{ .character = 0x001b, .columns = 1 },	 /* a control */
+		{ .character = 0x009b, .columns = 1 },	 /* a C1 control */
+		{ .character = 0x0300, .columns = 0 },	 /* grave accent */
+		{ .character = 0x05c1, .columns = 0 },	 /* Hebrew shin dot */
+		{ .character = 0x0bcd, .columns = 0 },	 /* Tamil virama */
+		{ .character = 0x1161, .columns = 0 },	 /* Hangul vowel */
+		{ .character = 0x200d, .columns = 0 },	 /* zero-width joiner */
+		{ .character = 0x2026, .columns = 1 },	 /* ellipsis */
+		{ .character = 0x2705, .columns = 2 },	 /* check mark button */
+		{ .character = 0x274c, .columns = 2 },	 /* cross mark */
+		{ .character = 0x2b50, .columns = 2 },	 /* star */
+		{ .character = 0xac00, .columns = 2 },	 /* Hangul syllable */
+		{ .character = 0xfe0f, .columns = 0 },	 /* emoji selector */
+		{ .character = 0xff21, .columns = 2 },	 /* fullwidth A */
+		{ .character = 0xff71, .columns = 1 },	 /* halfwidth katakana */
+		{ .character = 0x1f321, .columns = 1 },	 /* thermometer */
+		{ .character = 0x20000, .columns = 2 },	 /* CJK extension B */
+		{ .character = 0x50000, .columns = 1 },	 /* unassigned */
+		{ .character = 0x10ffff, .columns = 1 }, /* noncharacter */
+	};
 
 	(void)state;
-	CHECK_RUNS(combines, marks);
-	CHECK_RUNS(is_wide, wide);
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		char bytes[4];
+		size_t len = utf8_encode(bytes, rows[i].character);
+
+		if (utf8_columns(bytes, len) != rows[i].columns)
+			fail_msg("U+%04X\n", (unsigned)rows[i].character);
+	}
+	/* The locale is still "C", in which glob characters match bytes. */
+	assert_int_equal(MB_CUR_MAX, 1);
 }
 
 static void
@@ -376,7 +379,7 @@ main(void)
 		cmocka_unit_test(
 		    spaces_include_the_invisible_ones_but_no_line_ends),
 		cmocka_unit_test(
-		    marks_take_no_column_and_east_asian_blocks_take_two),
+		    the_width_of_a_character_does_not_depend_on_the_locale),
 		cmocka_unit_test(
 		    utf_16_is_known_by_its_mark_or_by_alternating_nul_bytes),
 	};

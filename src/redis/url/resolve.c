@@ -11,9 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/text/number.h"
 #include "base/os/task.h"
-#include "redis/url/localhost.h"
 #include "redis/url/url.h"
 
 /* What the helper writes: at most PIPE_BUF bytes, so it comes as a whole. */
@@ -70,17 +68,6 @@ look_up_name(const struct url *url, int out)
 		a.error = look_up(url, 0, &a.list);
 	a.system = errno;
 	(void)!write(out, &a, sizeof(a));
-}
-
-/* Returns false unless the addresses are known without a name server. */
-static bool
-look_up_at_once(const struct url *url, struct resolve_list *list)
-{
-	int64_t port = number_parse(url->port, strlen(url->port), UINT16_MAX);
-
-	if (strcmp(url->host, "localhost") == 0)
-		return localhost_find("/etc", (uint16_t)port, list);
-	return look_up(url, AI_NUMERICHOST, list) == 0;
 }
 
 /* Closes OUT on success.  Returns 0 or errno. */
@@ -201,7 +188,7 @@ resolve_url(struct resolve_helper *helper, const struct url *url,
 		*why = "the name could not be resolved";
 		if (n != (ssize_t)sizeof(a))
 			return RESULT_BROKEN;
-	} else if (look_up_at_once(url, list)) {
+	} else if (look_up(url, AI_NUMERICHOST, list) == 0) {
 		return RESULT_OK;
 	} else if ((a.system = start(helper, url)) == 0) {
 		return RESULT_PENDING;

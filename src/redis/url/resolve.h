@@ -2,8 +2,7 @@
 /*
  * From a URL to the addresses of its server, without waiting.  getaddrinfo(3)
  * may take for ever, so a helper process calls it, which writes the answer to
- * a pipe and can be killed.  An address in digits and a unix socket need none,
- * and "localhost" usually does not (localhost.h).
+ * a pipe and can be killed.  An address in digits and a unix socket need none.
  *
  * Steps of use: a struct resolve_helper, all zero; resolve_url(), and again
  * whenever its FD is readable, until it gives something else than

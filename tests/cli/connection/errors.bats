@@ -130,7 +130,6 @@ without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
 
 @test "TCP by number, by name and by IPv6" {
 	local host
-	# In capitals, the name goes to the resolver.
 	for host in 127.0.0.1 localhost LOCALHOST; do
 		try -u "redis://$host:$SERVER_PORT" "$lock" -- true
 		assert_status 0
@@ -141,6 +140,32 @@ without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
 	assert_status 0
 	assert_silent
 	assert_free
+}
+
+# run_on_localhost BIND [ADDRESS]: in new namespaces, whose only address besides 127.0.0.1 and ::1 is ADDRESS.
+run_on_localhost() {
+	mount --bind hosts /etc/hosts
+	ip link set lo up
+	[ -z "${2:-}" ] || ip address add "$2" dev lo
+	trap 'kill -KILL "$server"; wait' EXIT
+	"$TESTS/tools/redis-server.sh" --bind "$1" --save '' --logfile log &
+	server=$!
+	until redis-cli -h "$1" PING &>/dev/null; do kill -0 "$server"; done
+	"$NETFLOCK" -u redis://localhost job -- echo ran
+}
+
+@test "localhost reaches a server on either loopback address, whichever addresses the host has" {
+	needs_namespaces
+	local bind address
+	cd "$BATS_TEST_TMPDIR"
+	printf '%s localhost\n' 127.0.0.1 ::1 >hosts
+	export -f run_on_localhost
+	for bind in 127.0.0.1 ::1; do
+		for address in '' 192.0.2.1/32 2001:db8::1/128; do
+			run --separate-stderr unshare --net --mount bash -ec 'run_on_localhost "$@"' - "$bind" "$address" 3>&- 4>&-
+			assert_equal "$status $output" "0 ran" "server on $bind, host with '$address': $stderr"
+		done
+	done
 }
 
 @test "the database in the URL is used, and is another world" {

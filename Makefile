@@ -130,7 +130,7 @@ link    = $(CC) $(CFLAGS) $(fat) $(harden) -pthread $(if $(static),-static -no-p
 	-Wl,-O1,--hash-style=gnu,--as-needed $(LDFLAGS)
 
 # --- the program ------------------------------------------------------------------------------------------------
-secure  := $(addprefix src/redis/tls/tls,$(if $(WITH_TLS),.c _bundle.c _context.c _library.c _errors.c _trust.c \
+secure  := $(addprefix src/redis/tls/tls,$(if $(WITH_TLS),.c _context.c _library.c _errors.c \
 	$(if $(static),_policy.c) $(if $(linked),_linked.c,_dynamic.c),_none.c))
 sources := $(filter-out $(filter-out $(secure),$(wildcard src/redis/tls/tls*.c)),src/forms.c $(wildcard src/*/*.c src/*/*/*.c))
 objects := $(sources:src/%.c=$B/obj/%.o) $B/obj/script.o

@@ -9,9 +9,7 @@
  *
  *     tls.c          handshake, sending, receiving
  *     tls_context.c  CAs, the client certificate, protocol settings
- *     tls_policy.c   the host's openssl.cnf, in the static build
- *     tls_trust.c    the system's CAs
- *     tls_bundle.c   their file, parsed on demand
+ *     tls_policy.c   the host's openssl.cnf and CAs, in the static build
  *     tls_errors.c   what went wrong, in words
  *     tls_library.c  starting OpenSSL
  *     tls_dynamic.c  loading it; tls_linked.c in a build that links it

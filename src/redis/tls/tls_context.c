@@ -156,6 +156,16 @@ add_directory(SSL_CTX *context, const char *path)
 		   : tls_reason();
 }
 
+/* A file or directory that cannot be used adds no CA, and is no error. */
+static void
+add_system_cas(SSL_CTX *context)
+{
+#ifdef NETFLOCK_STATIC
+	tls_policy_add_cas(context);
+#endif
+	(void)tls_lib.SSL_CTX_set_default_verify_paths(context);
+}
+
 /* ------------------------------------------------------------------ */
 /* Building a context */
 
@@ -213,7 +223,7 @@ set_certificates(SSL_CTX *context, const struct url_tls *use,
 	/* OpenSSL also completes a client certificate's chain from the CAs. */
 	if (use->cacert == NULL && use->cadata == NULL && use->capath == NULL &&
 	    (!use->insecure || use->cert != NULL))
-		tls_trust_system(context, use->bundle);
+		add_system_cas(context);
 	if (files->cert != NULL &&
 	    (why = add_all(context, files->cert->text, true)) != NULL)
 		return unusable("certificate", use->cert, why, f);

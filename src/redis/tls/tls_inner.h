@@ -21,11 +21,8 @@
 	CALL(SSL_CTX_get_cert_store)              \
 	CALL(SSL_CTX_load_verify_dir)             \
 	CALL(SSL_CTX_new)                         \
-	CALL(SSL_CTX_set_cert_store)              \
 	CALL(SSL_CTX_set_cipher_list)             \
-	CALL(SSL_CTX_set_default_verify_dir)      \
 	CALL(SSL_CTX_set_default_verify_paths)    \
-	CALL(SSL_CTX_set_default_verify_store)    \
 	CALL(SSL_CTX_set_options)                 \
 	CALL(SSL_CTX_use_PrivateKey)              \
 	CALL(SSL_CTX_use_certificate)             \
@@ -54,7 +51,6 @@
 	CALL(ASN1_STRING_get0_data)               \
 	CALL(ASN1_STRING_length)                  \
 	CALL(ASN1_TIME_to_tm)                     \
-	CALL(ASN1_get_object)                     \
 	CALL(BIO_clear_flags)                     \
 	CALL(BIO_free)                            \
 	CALL(BIO_get_data)                        \
@@ -74,56 +70,31 @@
 	CALL(ERR_pop_to_mark)                     \
 	CALL(ERR_reason_error_string)             \
 	CALL(ERR_set_mark)                        \
-	CALL(EVP_DecodeBlock)                     \
 	CALL(EVP_PKEY_free)                       \
 	CALL(GENERAL_NAMES_free)                  \
 	CALL(OPENSSL_init_crypto)                 \
-	CALL(OPENSSL_sk_free)                     \
 	CALL(OPENSSL_sk_num)                      \
 	CALL(OPENSSL_sk_value)                    \
 	CALL(PEM_read_bio_PrivateKey)             \
 	CALL(PEM_read_bio_X509_AUX)               \
-	CALL(X509_LOOKUP_get_method_data)         \
-	CALL(X509_LOOKUP_get_store)               \
-	CALL(X509_LOOKUP_meth_new)                \
-	CALL(X509_LOOKUP_meth_set_free)           \
-	CALL(X509_LOOKUP_meth_set_get_by_subject) \
-	CALL(X509_LOOKUP_set_method_data)         \
 	CALL(X509_NAME_ENTRY_get_data)            \
-	CALL(X509_NAME_cmp)                       \
-	CALL(X509_NAME_free)                      \
-	CALL(X509_NAME_get0_der)                  \
 	CALL(X509_NAME_get_entry)                 \
 	CALL(X509_NAME_get_index_by_NID)          \
-	CALL(X509_OBJECT_free)                    \
-	CALL(X509_OBJECT_set1_X509)               \
-	CALL(X509_STORE_CTX_free)                 \
 	CALL(X509_STORE_CTX_get0_cert)            \
 	CALL(X509_STORE_CTX_get_error)            \
 	CALL(X509_STORE_CTX_get_error_depth)      \
 	CALL(X509_STORE_CTX_get_ex_data)          \
-	CALL(X509_STORE_CTX_get_obj_by_subject)   \
-	CALL(X509_STORE_CTX_init)                 \
-	CALL(X509_STORE_CTX_new)                  \
 	CALL(X509_STORE_CTX_set_error)            \
 	CALL(X509_STORE_add_cert)                 \
-	CALL(X509_STORE_add_lookup)               \
-	CALL(X509_STORE_free)                     \
-	CALL(X509_STORE_get1_all_certs)           \
-	CALL(X509_STORE_new)                      \
-	CALL(X509_STORE_up_ref)                   \
 	CALL(X509_VERIFY_PARAM_set1_host)         \
 	CALL(X509_VERIFY_PARAM_set1_ip_asc)       \
 	CALL(X509_VERIFY_PARAM_set_flags)         \
 	CALL(X509_check_host)                     \
 	CALL(X509_free)                           \
 	CALL(X509_get0_notAfter)                  \
-	CALL(X509_get_default_cert_file)          \
 	CALL(X509_get_ext_d2i)                    \
 	CALL(X509_get_subject_name)               \
-	CALL(X509_verify_cert_error_string)       \
-	CALL(d2i_X509)                            \
-	CALL(d2i_X509_NAME)
+	CALL(X509_verify_cert_error_string)
 
 struct tls_calls {
 #define CALL(name) __typeof__(name) *(name);
@@ -165,28 +136,16 @@ int tls_load(struct failure *f);
 extern struct tls_calls tls_lib;
 /* The reason of the oldest error since ERR_clear_error(). */
 const char *tls_reason(void);
-/* PATH, or the same file in Red Hat's directory if /etc/ssl lacks it. */
-const char *tls_host_file(const char *path);
 /* Static build only: apply the host's policy.  0, or -1 with F set. */
 int tls_policy_apply(SSL_CTX *context, struct failure *f);
+/* Static build only: trust Red Hat's CAs if OpenSSL has no file of CAs. */
+void tls_policy_add_cas(SSL_CTX *context);
 
 /*
  * The context for USE, up to date as tls_new() describes; NULL with F set.  It
  * belongs to the cache, and is valid until the next call.
  */
 SSL_CTX *tls_context(const struct url_tls *use, struct failure *f);
-
-/*
- * Have CONTEXT trust what SSL_CTX_set_default_verify_paths() would.  PATH is
- * $SSL_CERT_FILE, or NULL.  A file that cannot be used adds no CA.
- */
-void tls_trust_system(SSL_CTX *context, const char *path);
-
-/* The contents of PATH, for free(3); NULL if OpenSSL has to read the file. */
-struct tls_bundle *tls_bundle_read(const char *path);
-/* Add the certificates whose subject is NAME to STORE. */
-void tls_bundle_add(
-    const struct tls_bundle *bundle, const X509_NAME *name, X509_STORE *store);
 
 /* Whether VERDICT (X509_V_...) is that the certificate is for another host. */
 bool tls_is_wrong_name(int verdict);

@@ -4,14 +4,22 @@
  * host's own OpenSSL, and can name providers, options and algorithms that the
  * built-in one lacks.  That one would then refuse to start, or drop a whole
  * list for one unknown name.  So only the section "system_default" is applied.
+ *
+ * The built-in OpenSSL expects its files in /etc/ssl.  Red Hat's systems can
+ * have them only in /etc/pki.
  */
 #include <openssl/conf.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/error/failure.h"
 #include "base/text/span.h"
 #include "base/text/text.h"
 #include "redis/tls/tls_inner.h"
+
+#define RED_HAT_CONFIG "/etc/pki/tls/openssl.cnf"
+#define RED_HAT_CAS "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem"
 
 static bool
 is_algorithm_list(const char *command)
@@ -70,6 +78,9 @@ static const STACK_OF(CONF_VALUE) * find_policy(CONF *file, const char *path)
 		"system_default" };
 	const char *section = "default";
 
+	if (strcmp(path, "/etc/ssl/openssl.cnf") == 0 &&
+	    access(path, F_OK) == -1)
+		path = RED_HAT_CONFIG;
 	if (NCONF_load(file, path, NULL) <= 0)
 		return NULL;
 	for (size_t i = 0;
@@ -94,7 +105,7 @@ tls_policy_apply(SSL_CTX *context, struct failure *f)
 	SSL_CONF_CTX_set_ssl_ctx(target, context);
 	(void)SSL_CONF_CTX_set_flags(
 	    target, SSL_CONF_FLAG_FILE | SSL_CONF_FLAG_CLIENT);
-	line = apply_section(target, find_policy(file, tls_host_file(path)));
+	line = apply_section(target, find_policy(file, path));
 	if (line != NULL)
 		result = failure_set(f, STATUS_CONFIG,
 		    "the built-in OpenSSL supports nothing that openssl.cnf "
@@ -106,4 +117,12 @@ out:
 	SSL_CONF_CTX_free(target);
 	OPENSSL_free(path);
 	return result;
+}
+
+void
+tls_policy_add_cas(SSL_CTX *context)
+{
+	if (getenv(X509_get_default_cert_file_env()) == NULL &&
+	    access(X509_get_default_cert_file(), F_OK) == -1)
+		(void)SSL_CTX_load_verify_file(context, RED_HAT_CAS);
 }

@@ -56,13 +56,10 @@ static struct {
 /* Members that are NULL or 0 give a valid, self-signed certificate. */
 struct certificate {
 	const char *subject; /* its common name; NULL: it has none */
-	int subject_type;    /* V_ASN1_...; 0: UTF-8 */
-	int subject_len;     /* 0: it is a string */
-	const char *unit;    /* another value in the same set of the subject */
 	const char *names;   /* "DNS:a,IP:::1" */
 	const char *purpose;
 	const char *from, *until;
-	bool is_ca, is_version_1;
+	bool is_ca;
 	int key, issuers_key; /* which of the two */
 	X509 *issuer;
 };
@@ -105,19 +102,13 @@ certificate_make(struct certificate c)
 	X509 *x = openssl.made[openssl.count++] = openssl.X509_new();
 	X509_NAME *name = tls_lib.X509_get_subject_name(x);
 
-	(void)openssl.X509_set_version(
-	    x, c.is_version_1 ? X509_VERSION_1 : X509_VERSION_3);
+	(void)openssl.X509_set_version(x, X509_VERSION_3);
 	(void)openssl.ASN1_INTEGER_set(
 	    openssl.X509_get_serialNumber(x), (long)openssl.count);
 	(void)openssl.X509_NAME_add_entry_by_txt(name,
-	    c.subject != NULL ? "CN" : "O",
-	    c.subject_type != 0 ? c.subject_type : V_ASN1_UTF8STRING,
-	    (const unsigned char *)(c.subject != NULL ? c.subject : "none"),
-	    c.subject_len != 0 ? c.subject_len : -1, -1, 0);
-	if (c.unit != NULL)
-		(void)openssl.X509_NAME_add_entry_by_txt(name, "OU",
-		    V_ASN1_UTF8STRING, (const unsigned char *)c.unit, -1, -1,
-		    -1);
+	    c.subject != NULL ? "CN" : "O", V_ASN1_UTF8STRING,
+	    (const unsigned char *)(c.subject != NULL ? c.subject : "none"), -1,
+	    -1, 0);
 	(void)openssl.X509_set_issuer_name(x,
 	    c.issuer != NULL ? tls_lib.X509_get_subject_name(c.issuer) : name);
 	(void)openssl.ASN1_TIME_set_string(openssl.X509_getm_notBefore(x),
@@ -137,34 +128,19 @@ certificate_make(struct certificate c)
 #define PEM_BEGIN "-----BEGIN CERTIFICATE-----"
 #define PEM_END "-----END CERTIFICATE-----"
 
-/* Append the LEN bytes of DER as a block whose lines end with NEWLINE. */
-static inline void
-certificate_put_der(
-    struct text *pem, const unsigned char *der, int len, const char *newline)
-{
-	unsigned char line[65];
-
-	text_format(pem, PEM_BEGIN "%s", newline);
-	for (int at = 0; at < len; at += 48) {
-		(void)openssl.EVP_EncodeBlock(
-		    line, der + at, len - at < 48 ? len - at : 48);
-		text_format(pem, "%s%s", line, newline);
-	}
-	text_format(pem, PEM_END "%s", newline);
-}
-
-static inline int
-certificate_der(X509 *x, unsigned char der[static 2048])
-{
-	return openssl.i2d_X509(x, &der);
-}
-
 static inline void
 certificate_put(struct text *pem, X509 *x)
 {
-	unsigned char der[2048];
+	unsigned char der[2048], line[65], *end = der;
+	int len = openssl.i2d_X509(x, &end);
 
-	certificate_put_der(pem, der, certificate_der(x, der), "\n");
+	text_put(pem, PEM_BEGIN "\n");
+	for (int at = 0; at < len; at += 48) {
+		(void)openssl.EVP_EncodeBlock(
+		    line, der + at, len - at < 48 ? len - at : 48);
+		text_format(pem, "%s\n", line);
+	}
+	text_put(pem, PEM_END "\n");
 }
 
 #endif

@@ -389,7 +389,7 @@ TEST(each_fault_of_a_chain_has_its_message)
 
 /* Have the system trust these, in a context that is not cached yet. */
 static void
-trust(X509 *const *bundle, X509 *hashed, X509 *const *in_its_file)
+trust(X509 *in_bundle, X509 *hashed)
 {
 	static int count;
 	static char unique[32];
@@ -400,253 +400,26 @@ trust(X509 *const *bundle, X509 *hashed, X509 *const *in_its_file)
 	snprintf(path, sizeof(path), "%s/%08lx.0", unique,
 	    openssl.X509_NAME_hash_ex(
 		tls_lib.X509_get_subject_name(hashed), NULL, NULL, NULL));
-	write_certificates(path, in_its_file);
-	write_certificates("bundle", bundle);
+	write_certificates(path, LIST(hashed));
+	write_certificates("bundle", LIST(in_bundle));
 	assert_int_equal(setenv("SSL_CERT_DIR", unique, 1), 0);
 	go_to("rediss://db", NULL);
 	url.use.cacert = NULL;
-	url.use.bundle = "bundle";
 	url.use.passphrase = unique;
 }
 
-TEST(the_systems_directory_counts_only_for_what_its_bundle_lacks)
+TEST(the_systems_bundle_and_directory_are_trusted)
 {
-	X509 *expired =
-	    CERTIFICATE(.subject = "ca", .is_ca = true, .until = LONG_AGO);
-	X509 *rekeyed = CERTIFICATE(.subject = "ca", .is_ca = true, .key = 1,
-	    .issuers_key = 1);
-
 	serve(LIST(good));
-	trust(LIST(stranger, ca), stranger, LIST(stranger));
+	trust(ca, stranger);
 	check("", NULL);
-	trust(LIST(stranger), ca, LIST(ca));
+	trust(stranger, ca);
 	check("", NULL);
-	trust(LIST(stranger), stranger, LIST(stranger));
+	trust(stranger, stranger);
 	check(DISTRUST("its " UNKNOWN_CA), NULL);
-	trust(LIST(expired), ca, LIST(ca));
-	check(DISTRUST("an issuer's " EXPIRED), NULL);
-	trust(LIST(expired, ca), stranger, LIST(stranger));
+	trust(ca, ca);
+	assert_int_equal(unlink("bundle"), 0);
 	check("", NULL);
-	/* OpenSSL reads what is not a plain bundle. */
-	trust(LIST(stranger), ca, LIST(ca));
-	url.use.bundle = "missing";
-	check("", NULL);
-	serve(LIST(CERTIFICATE(FOR_DB, .issuer = intermediate)));
-	trust(LIST(intermediate), ca, LIST(ca));
-	check("", NULL);
-	trust(LIST(intermediate), stranger, LIST(stranger));
-	check(DISTRUST("an issuer's " UNKNOWN_CA), NULL);
-	trust(LIST(ca), intermediate, LIST(intermediate, expired));
-	check("", NULL);
-	trust(LIST(ca), intermediate, LIST(intermediate, rekeyed));
-	check("", NULL);
-}
-
-TEST(a_missing_file_of_the_host_is_sought_where_red_hat_has_it)
-{
-	static const char *const files[][2] = {
-		{ "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf" },
-		{ "/etc/ssl/cert.pem",
-		    "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem" },
-		{ "missing", "missing" },
-	};
-
-	for (size_t i = 0; i < COUNT(files); i++)
-		assert_string_equal(tls_host_file(files[i][0]),
-		    files[i][access(files[i][0], F_OK) == -1]);
-}
-
-/* ------------------------------------------------------------------ */
-/* Bundles */
-
-/* How many certificates of a bundle with TEXT have the subject of X; or -1. */
-static int
-count_in_bundle(const char *text, const X509 *x)
-{
-	FILE *file = fopen("plain", "w");
-	struct tls_bundle *bundle;
-	OPENSSL_STACK *all;
-	X509_STORE *store;
-	int count;
-
-	assert_non_null(file);
-	assert_true(fputs(text, file) >= 0);
-	assert_int_equal(fclose(file), 0);
-	if ((bundle = tls_bundle_read("plain")) == NULL)
-		return -1;
-	store = tls_lib.X509_STORE_new();
-	tls_bundle_add(bundle, tls_lib.X509_get_subject_name(x), store);
-	all = (OPENSSL_STACK *)tls_lib.X509_STORE_get1_all_certs(store);
-	count = tls_lib.OPENSSL_sk_num(all);
-	for (int i = 0; i < count; i++)
-		tls_lib.X509_free(tls_lib.OPENSSL_sk_value(all, i));
-	tls_lib.OPENSSL_sk_free(all);
-	tls_lib.X509_STORE_free(store);
-	free(bundle);
-	return count;
-}
-
-TEST(a_subject_is_found_whatever_its_string_type_case_and_spaces)
-{
-	X509 *const equal[] = {
-		CERTIFICATE(.subject = "A b1"),
-		CERTIFICATE(.subject = " a  B1 ",
-		    .subject_type = V_ASN1_PRINTABLESTRING,
-		    .is_version_1 = true),
-		CERTIFICATE(.subject = "\0a\0 \0b\0001",
-		    .subject_type = V_ASN1_BMPSTRING, .subject_len = 8),
-	};
-	X509 *const wide[] = {
-		CERTIFICATE(.subject = "\xc5\x81"),
-		CERTIFICATE(.subject = "\x01\x41",
-		    .subject_type = V_ASN1_BMPSTRING),
-		CERTIFICATE(.subject = "\0\0\x01\x41",
-		    .subject_type = V_ASN1_UNIVERSALSTRING, .subject_len = 4),
-	};
-	X509 *with_unit = CERTIFICATE(.subject = "A b1", .unit = "x");
-	struct text pem = { 0 };
-
-	certificate_put(&pem, CERTIFICATE(.subject = "b a1"));
-	certificate_put(&pem, CERTIFICATE(.subject = "a b1   ", .unit = "X"));
-	for (size_t i = 0; i < COUNT(equal); i++) {
-		certificate_put(&pem, equal[i]);
-		certificate_put(&pem, wide[i]);
-	}
-	for (size_t i = 0; i < COUNT(equal); i++) {
-		assert_int_equal(count_in_bundle(pem.data, equal[i]), 3);
-		assert_int_equal(count_in_bundle(pem.data, wide[i]), 3);
-	}
-	assert_int_equal(count_in_bundle(pem.data, with_unit), 1);
-	assert_int_equal(count_in_bundle(pem.data, ca), 0);
-	text_free(&pem);
-}
-
-/* A bundle of the CA, in which the first OLD is NEW: count_in_bundle(). */
-static int
-count_after_edit(const char *old, const char *new)
-{
-	struct text pem = { 0 }, edited = { 0 };
-	const char *at;
-	int count;
-
-	certificate_put(&pem, ca);
-	at = strstr(pem.data, old);
-	assert_non_null(at);
-	text_format(&edited, "%.*s%s%s", (int)(at - pem.data), pem.data, new,
-	    at + strlen(old));
-	count = count_in_bundle(edited.data, ca);
-	text_free(&pem);
-	text_free(&edited);
-	return count;
-}
-
-TEST(a_bundle_with_anything_unusual_is_left_to_openssl)
-{
-	static const struct {
-		const char *old, *new;
-		int count;
-	} edits[] = {
-		{ .old = "", .new = "# a comment\n\n", .count = 1 },
-		{ .old = PEM_BEGIN, .new = PEM_BEGIN " \t\r", .count = 1 },
-		{ .old = PEM_END "\n", .new = PEM_END, .count = 1 },
-		{ .old = "", .new = " ", .count = -1 },
-		{ .old = "BEGIN ", .new = "BEGIN TRUSTED ", .count = -1 },
-		{ .old = "END CERTIFICATE",
-		    .new = "END X509 CRL",
-		    .count = -1 },
-		{ .old = PEM_END "\n", .new = "", .count = -1 },
-		{ .old = PEM_END,
-		    .new = PEM_END "\n" PEM_BEGIN "\n" PEM_END,
-		    .count = -1 },
-		{ .old = PEM_END, .new = "\n" PEM_END, .count = -1 },
-		{ .old = PEM_END, .new = "AAAA\n" PEM_END, .count = -1 },
-		{ .old = "\nMI", .new = "\n!I", .count = -1 },
-		{ .old = "\nMI", .new = "\n    MI", .count = -1 },
-	};
-	char comment[256];
-
-	for (size_t i = 0; i < COUNT(edits); i++)
-		if (count_after_edit(edits[i].old, edits[i].new) !=
-		    edits[i].count)
-			fail_msg(
-			    "'%s' instead of '%s'", edits[i].new, edits[i].old);
-	snprintf(comment, sizeof(comment), "%0253d\n", 0);
-	assert_int_equal(count_after_edit("", comment), 1);
-	snprintf(comment, sizeof(comment), "%0254d\n", 0);
-	assert_int_equal(count_after_edit("", comment), -1);
-	assert_null(tls_bundle_read("missing"));
-	assert_null(tls_bundle_read("/dev/null"));
-}
-
-static int
-count_in_der(const unsigned char *der, int len, const X509 *x)
-{
-	struct text pem = { 0 };
-	int count;
-
-	certificate_put_der(&pem, der, len, "\r\n");
-	count = count_in_bundle(pem.data, x);
-	text_free(&pem);
-	return count;
-}
-
-/* The offset of the element after the one at AT, or with ENTER of its first. */
-static int
-next_element(const unsigned char *der, int at, bool enter)
-{
-	const unsigned char *contents = der + at;
-	int tag, class;
-	long len;
-
-	(void)tls_lib.ASN1_get_object(&contents, &len, &tag, &class, 2048 - at);
-	return (int)(contents - der + (enter ? 0 : len));
-}
-
-TEST(a_block_must_be_exactly_one_certificate)
-{
-	unsigned char der[2048] = { 0 };
-	X509 *x = CERTIFICATE(FOR_DB, .is_ca = true, .issuer = intermediate);
-	int len = certificate_der(x, der), tags[11] = { 0 };
-
-	assert_int_equal(count_in_der(der, len, x), 1);
-	for (int extra = 1; extra <= 3; extra++) {
-		assert_int_equal(count_in_der(der, len + extra, x), -1);
-		assert_int_equal(count_in_der(der, len - extra, x), -1);
-	}
-	/* The certificate, its three parts, and the fields of the first. */
-	tags[1] = next_element(der, 0, true);
-	tags[2] = next_element(der, tags[1], false);
-	tags[3] = next_element(der, tags[2], false);
-	tags[4] = next_element(der, tags[1], true);
-	for (size_t i = 5; i < COUNT(tags); i++)
-		tags[i] = next_element(der, tags[i - 1], false);
-	for (size_t i = 0; i < COUNT(tags); i++) {
-		der[tags[i]] ^= 4;
-		assert_int_equal(count_in_der(der, len, x), -1);
-		der[tags[i]] ^= 4;
-	}
-	/* Its length covers two more bytes after the signature. */
-	assert_int_equal(der[1], 0x82);
-	der[2] = (unsigned char)((len - 2) >> 8);
-	der[3] = (unsigned char)(len - 2);
-	assert_int_equal(count_in_der(der, len + 2, x), -1);
-}
-
-TEST(a_certificate_may_end_with_any_padding)
-{
-	unsigned char der[2048];
-	int seen = 0;
-
-	/* A signature has a random length. */
-	for (int i = 1; i < 60 && seen != 7; i++) {
-		X509 *x = CERTIFICATE(.subject = "xyz",
-		    .subject_len = 1 + i % 3, .issuer = ca);
-		int len = certificate_der(x, der);
-
-		assert_int_equal(count_in_der(der, len, x), 1);
-		seen |= 1 << (len % 3);
-	}
-	assert_int_equal(seen, 7);
 }
 
 /* ------------------------------------------------------------------ */
@@ -847,7 +620,7 @@ TEST(the_clients_chain_comes_from_its_file_or_from_the_system)
 	assert_string_equal(why.text,
 	    "'db:6379' refused the client certificate: tlsv1 alert "
 	    "unknown ca; certificate hint");
-	trust(LIST(intermediate), stranger, LIST(stranger));
+	trust(intermediate, stranger);
 	url.use.cert = "client";
 	url.use.key = "key";
 	url.use.insecure = true;
@@ -1068,7 +841,7 @@ set_up(void **state)
 	    bind(listener, &address.u.sa, address.len) == -1 ||
 	    listen(listener, 8) == -1 ||
 	    setenv("OPENSSL_CONF", "/dev/null", 1) == -1 ||
-	    setenv("SSL_CERT_FILE", "missing", 1) == -1 ||
+	    setenv("SSL_CERT_FILE", "bundle", 1) == -1 ||
 	    certificates_start() == -1)
 		return -1;
 	ca = CERTIFICATE(.subject = "ca", .is_ca = true);

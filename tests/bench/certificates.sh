@@ -6,7 +6,6 @@
 #   ca.pem                   the CA
 #   server.pem, server.key   the server's certificate, for localhost
 #   bundle.pem               for SSL_CERT_FILE: the system's bundle, followed by the CA
-#   hashed/, empty/          for SSL_CERT_DIR: a directory with the CA, and one without
 set -eu
 CERTS=$1
 # shellcheck source=tests/cli/certificates.bash
@@ -21,5 +20,3 @@ certificates_ca ca
 certificates_make server subjectAltName=DNS:localhost
 cd "$CERTS"
 cat "$system" ca.pem >bundle.pem
-mkdir hashed empty
-cp ca.pem "hashed/$(openssl x509 -noout -hash -in ca.pem).0"

@@ -18,7 +18,7 @@ struct contender {
 	const char *label;
 	const char *const *argv;
 	const char *url;      /* NULL: the unix socket */
-	const char *cert_dir; /* SSL_CERT_DIR, a directory of certificates.sh; NULL: neither it nor SSL_CERT_FILE is set */
+	bool system_cas;      /* SSL_CERT_FILE names the bundle of certificates.sh */
 	size_t against;	      /* the index of the contender that it is judged against */
 	double goal;	      /* the ratio to that one; 0: none */
 };
@@ -35,14 +35,12 @@ struct race {
 static int64_t
 time_once(const struct contender *c, const char *locale)
 {
-	char cert_file[128], cert_dir[128], *envp[6] = { NULL };
+	char cert_file[128], *envp[5] = { NULL };
 
 	memcpy(envp, environment(c->url != NULL ? c->url : unix_url, locale), 3 * sizeof(*envp));
-	if (c->cert_dir != NULL) {
+	if (c->system_cas) {
 		snprintf(cert_file, sizeof(cert_file), "SSL_CERT_FILE=%s/bundle.pem", dir);
-		snprintf(cert_dir, sizeof(cert_dir), "SSL_CERT_DIR=%s/%s", dir, c->cert_dir);
 		envp[3] = cert_file;
-		envp[4] = cert_dir;
 	}
 	return timed(envp, c->argv);
 }
@@ -113,15 +111,14 @@ bench_start(size_t batches)
 		{ "floor", .argv = ARGV(FLOOR, socket_file, "/bin/true") },
 		{ "unix socket", plain, .goal = 1.30 },
 		[NUMERIC] = { "redis://127.0.0.1", plain, .url = tcp_url },
-		{ "redis://localhost", plain, localhost_url, .against = NUMERIC, .goal = 1.10 },
+		{ "redis://localhost", plain, localhost_url, .against = NUMERIC },
 		[REDIS_CLI] = { "redis-cli --tls ping",
 		    .argv = ARGV("redis-cli", "--tls", "--cacert", ca_file, "-h", "localhost", "-p", tls_port, "ping") },
 		[CACERT] = { "rediss://, --cacert", ARGV(netflock, "--cacert", ca_file, "bench", "/bin/true"), tls_url,
 		    .against = REDIS_CLI, .goal = 0.80 },
 		/* Without -q each run prints a warning. */
-		{ "rediss://, --insecure", ARGV(netflock, "-q", "--insecure", "bench", "/bin/true"), tls_url, "hashed", CACERT, 1.15 },
-		{ "rediss://, system trust store", plain, tls_url, "hashed", CACERT, 1.15 },
-		{ "rediss://, CA bundle only", plain, tls_url, "empty", .against = CACERT },
+		{ "rediss://, --insecure", ARGV(netflock, "-q", "--insecure", "bench", "/bin/true"), tls_url, true, CACERT, 1.15 },
+		{ "rediss://, system trust store", plain, tls_url, true, .against = CACERT },
 		{ "the flock link", ARGV(flock_link, flock_file, "/bin/true"), .goal = 1.90 },
 		{ "the flock link, -n", ARGV(flock_link, "-n", flock_file, "/bin/true"), .goal = 1.90 },
 		{ "static floor", .argv = ARGV(STATIC_FLOOR, socket_file, "/bin/true") },

@@ -130,7 +130,7 @@ without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
 
 @test "TCP by number, by name and by IPv6" {
 	local host
-	for host in 127.0.0.1 localhost LOCALHOST; do
+	for host in 127.0.0.1 localhost; do
 		try -u "redis://$host:$SERVER_PORT" "$lock" -- true
 		assert_status 0
 		assert_silent

@@ -109,8 +109,17 @@ check "a list without a known entry is an error" refused "supports nothing.*'Gro
 fedora 'Ciphersuites = TLS_AES_128_GCM_SHA256'
 mv "$cnf" "$jail/etc/pki/tls"
 cp "$jail/ca.pem" "$jail/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem"
-red_hat() (unset SSL_CERT_FILE && speaks 'TLSv1.3 with TLS_AES_128_GCM_SHA256')
-check "the policy and the CAs are found in Red Hat's directories" red_hat
+by_default() (unset SSL_CERT_FILE && "$@")
+check "the policy and the CAs are found in Red Hat's directories" by_default speaks 'TLSv1.3 with TLS_AES_128_GCM_SHA256'
+check "SSL_CERT_FILE replaces Red Hat's CAs" untrusted
+certificates_ca stranger
+cp "$CERTS/stranger.pem" "$jail/etc/ssl/cert.pem"
+check "so does /etc/ssl/cert.pem" by_default refused 'unknown CA'
+mkdir "$jail/etc/ssl/certs"
+mv "$jail/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem" "$jail/etc/ssl/cert.pem"
+check "the CAs are found in Alpine's file" by_default speaks TLS
+mv "$jail/etc/ssl/cert.pem" "$jail/etc/ssl/certs/$(openssl x509 -in "$CERTS/ca.pem" -noout -hash).0"
+check "the CAs are found in Ubuntu's directory" by_default speaks TLS
 
 # The only program there is netflock itself.
 check "a command runs" netflock job -- /netflock --version

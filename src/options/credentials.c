@@ -171,6 +171,7 @@ settle_tls(const struct access *a)
 	if (!options_access_url_wins(a->o, a->id, OPTION_CACERT))
 		use->capath = use->cadata = NULL;
 	use->sni = a->o->values[OPTION_SNI].text;
+	use->bundle = options_raw_variable("SSL_CERT_FILE");
 	if (settle_path(a, OPTION_CACERT, &use->cacert) == -1 ||
 	    settle_path(a, OPTION_CERT, &use->cert) == -1 ||
 	    settle_path(a, OPTION_KEY, &use->key) == -1)

@@ -156,16 +156,6 @@ add_directory(SSL_CTX *context, const char *path)
 		   : tls_reason();
 }
 
-/* A file or directory that cannot be used adds no CA, and is no error. */
-static void
-add_system_cas(SSL_CTX *context)
-{
-#ifdef NETFLOCK_STATIC
-	tls_policy_add_cas(context);
-#endif
-	(void)tls_lib.SSL_CTX_set_default_verify_paths(context);
-}
-
 /* ------------------------------------------------------------------ */
 /* Building a context */
 
@@ -222,8 +212,14 @@ set_certificates(SSL_CTX *context, const struct url_tls *use,
 		return unusable("CA directory", use->capath, why, f);
 	/* OpenSSL also completes a client certificate's chain from the CAs. */
 	if (use->cacert == NULL && use->cadata == NULL && use->capath == NULL &&
-	    (!use->insecure || use->cert != NULL))
-		add_system_cas(context);
+	    (!use->insecure || use->cert != NULL)) {
+#ifdef NETFLOCK_STATIC
+		if (use->bundle == NULL)
+			tls_policy_add_cas(context);
+#endif
+		/* A file that cannot be used adds no CA, and is no error. */
+		(void)tls_lib.SSL_CTX_set_default_verify_paths(context);
+	}
 	if (files->cert != NULL &&
 	    (why = add_all(context, files->cert->text, true)) != NULL)
 		return unusable("certificate", use->cert, why, f);

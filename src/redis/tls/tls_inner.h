@@ -138,7 +138,7 @@ extern struct tls_calls tls_lib;
 const char *tls_reason(void);
 /* Static build only: apply the host's policy.  0, or -1 with F set. */
 int tls_policy_apply(SSL_CTX *context, struct failure *f);
-/* Static build only: trust Red Hat's CAs if OpenSSL has no file of CAs. */
+/* Static build only: trust Red Hat's CAs if /etc/ssl has no bundle. */
 void tls_policy_add_cas(SSL_CTX *context);
 
 /*

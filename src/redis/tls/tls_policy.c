@@ -9,7 +9,6 @@
  * have them only in /etc/pki.
  */
 #include <openssl/conf.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -122,7 +121,6 @@ out:
 void
 tls_policy_add_cas(SSL_CTX *context)
 {
-	if (getenv(X509_get_default_cert_file_env()) == NULL &&
-	    access(X509_get_default_cert_file(), F_OK) == -1)
+	if (access(X509_get_default_cert_file(), F_OK) == -1)
 		(void)SSL_CTX_load_verify_file(context, RED_HAT_CAS);
 }

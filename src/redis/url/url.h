@@ -35,6 +35,7 @@ struct url_tls {
 	const char *key;    /* file of its key, or NULL */
 	const char *sni;    /* the server's name instead of the host, or NULL */
 	bool insecure;	    /* do not verify */
+	const char *bundle; /* $SSL_CERT_FILE; NULL only if it is unset */
 	/* These come from the URL's query only; NULL, 0 or false if absent. */
 	const char *capath;	/* hashed directory of CAs, as for cacert */
 	const char *cadata;	/* CAs as PEM text, as for cacert */

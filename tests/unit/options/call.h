@@ -101,7 +101,8 @@ call_reset_environment(const char *config)
 	static const char *const variables[] = { "NETFLOCK_URL", "REDIS_URL",
 		"REDISCLI_AUTH", "NETFLOCK_CHAIN", "NETFLOCK_WRAPPED",
 		"LOGNAME", "USER", "COLUMNS", "TERM", "NO_COLOR",
-		"NOTIFY_SOCKET", "TZDIR", "SHELL", "JOURNAL_STREAM" };
+		"NOTIFY_SOCKET", "TZDIR", "SHELL", "SSL_CERT_FILE",
+		"JOURNAL_STREAM" };
 
 	for (size_t i = 0; i < COUNT(variables); i++)
 		unsetenv(variables[i]);

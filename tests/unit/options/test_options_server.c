@@ -78,6 +78,7 @@ add_servers(struct text *out, const struct url *url)
 		STRING(tls, key);
 		STRING(tls, passphrase);
 		STRING(tls, sni);
+		STRING(tls, bundle);
 		if (tls->insecure)
 			ADD_WORD(out, "insecure");
 		STRING(tls, ca_hint);
@@ -355,8 +356,10 @@ TEST(the_tls_parameters_of_a_url_apply_unless_a_source_as_strong_has_the_option)
 		{ .line = "-u redis+sentinel://h/m?sentinel_tls=yes --cacert=A "
 			  "status",
 		    .result = "[m] [sentinels] cacert=A" },
-		{ .line = "-u rediss://h --sni=n status",
-		    .result = "[h:6379] sni=n" },
+		{ .line = "SSL_CERT_FILE= -u rediss://h status",
+		    .result = "[h:6379] bundle=" },
+		{ .line = "SSL_CERT_FILE=b -u rediss://h --sni=n status",
+		    .result = "[h:6379] sni=n bundle=b" },
 		{ .line = "-u redis://h --sni=n status",
 		    .status = 64,
 		    .said = "--sni" NEEDS_TLS },

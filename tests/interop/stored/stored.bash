@@ -11,10 +11,11 @@ RARE='0 0 29 2 *'
 since() { printf '%s\n' "$1" "$VERSION" | sort -CV; }
 keys() { /usr/bin/python3 -B "$STORED/keys.py" "$1" "$SERVER_DIR/s"; }
 
-# 1.3.0 ignores the first comment, and so generates a name for that job.
+# 1.3.0 ignores the first and the last comment, and generates names for these jobs.  They differ only in their mail.
 write_crontab() {
 	crontab '# netflock: distant' '' "$NIGHTLY ./note distant; false" "$NIGHTLY ./note unnamed; false" \
-		"$(entry good "$NIGHTLY")" "$(entry paused "$NIGHTLY")"
+		"$(entry good "$NIGHTLY")" "$(entry paused "$NIGHTLY")" \
+		'MAILTO=""' '# netflock: twin' '' "$NIGHTLY ./note distant; false"
 }
 
 # What the program shows of the recorded locks, as far as $VERSION could.

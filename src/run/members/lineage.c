@@ -74,14 +74,12 @@ lineage_leave(void)
 }
 
 void
-lineage_walked(struct lineage *l, bool complete)
+lineage_walked(struct lineage *l, int64_t began, bool complete)
 {
-	uint64_t now = moment_at(deadline_now(), 0).ticks;
-
 	if (complete)
-		l->daemons = now;
+		l->daemons = moment_at(began, 0).ticks;
 	else
-		l->incomplete = now;
+		l->incomplete = moment_at(deadline_now(), 0).ticks;
 }
 
 void

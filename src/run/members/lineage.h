@@ -47,9 +47,10 @@ void lineage_leave(void);
 /*
  * The job was just walked, and runs.  After a COMPLETE walk, the daemons among
  * its orphans are no steps of it; without one, none is left out.  An orphan
- * that an incomplete walk may have missed counts as a step.
+ * that a walk may have missed counts as a step.  So does any process that has
+ * started since the walk BEGAN, because the caller may have been preempted.
  */
-void lineage_walked(struct lineage *l, bool complete);
+void lineage_walked(struct lineage *l, int64_t began, bool complete);
 /* The job was last interrupted AT, which may be zeros. */
 void lineage_interrupted(struct lineage *l, struct moment at);
 /* Go on from the walks of another process, if it has PUBLISHED its own L. */

@@ -65,6 +65,7 @@ was_judged(const struct tree *t)
 static void
 observe(struct workload *w)
 {
+	int64_t began = deadline_now();
 	bool runs;
 
 	workload_signal_all(w, 0);
@@ -81,7 +82,7 @@ observe(struct workload *w)
 			workload_report(w) != WORKLOAD_REPORT_PENDING))
 		tree_forget_daemons(w->known);
 	if (runs)
-		lineage_walked(&w->lineage, !w->incomplete);
+		lineage_walked(&w->lineage, began, !w->incomplete);
 }
 
 /* Returns the cost of the walk alone, since nothing is judged after a loss. */

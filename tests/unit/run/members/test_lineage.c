@@ -215,6 +215,7 @@ home_of(struct lineage *l, const struct tree_process *daemon)
 TEST(a_daemon_is_a_step_only_if_it_is_younger_than_a_complete_walk)
 {
 	struct tree_process root = identify(subject_start(NULL)), daemon;
+	int64_t before = deadline_now();
 	struct lineage l;
 
 	root.session = 7;
@@ -226,9 +227,12 @@ TEST(a_daemon_is_a_step_only_if_it_is_younger_than_a_complete_walk)
 	assert_int_equal(home_of(&l, &daemon), 7);
 	while (moment_at(deadline_now(), 0).ticks <= daemon.started)
 		poll(NULL, 0, 1);
-	lineage_walked(&l, false);
+	lineage_walked(&l, deadline_now(), false);
 	assert_int_equal(home_of(&l, &daemon), daemon.pid);
-	lineage_walked(&l, true);
+	/* It has started while this walk was preempted. */
+	lineage_walked(&l, before, true);
+	assert_int_equal(home_of(&l, &daemon), daemon.pid);
+	lineage_walked(&l, deadline_now(), true);
 	assert_int_equal(home_of(&l, &daemon), 0);
 	subject_end(daemon.pid);
 	subject_end(root.pid);

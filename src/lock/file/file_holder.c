@@ -232,6 +232,41 @@ read_locks(struct text *t)
 		t->data[i] = t->data[i] == '\n' ? '\0' : t->data[i];
 }
 
+/* Whether LOCKS has a line for FILE, which is at PATH, and the process PID. */
+static bool
+is_listed(const struct text *locks, pid_t pid, const char *path,
+    const struct stat *file)
+{
+	struct file_holder one;
+
+	for (size_t at = 0; at < locks->len; at += strlen(locks->data + at) + 1)
+		if (parse(&one, locks->data + at, path, file) && one.pid == pid)
+			return true;
+	return false;
+}
+
+/*
+ * A netflock that has ended since the list was read looks like another program.
+ * So keep such entries of ALL, from FIRST on, only if they are still listed.
+ * Returns the new count.
+ */
+static size_t
+drop_released(struct file_holder *all, size_t first, size_t count,
+    const char *path, const struct stat *file)
+{
+	struct text locks = { 0 };
+	size_t kept = first;
+
+	for (size_t i = first; i < count; i++) {
+		if (!all[i].ours && locks.len == 0)
+			read_locks(&locks);
+		if (all[i].ours || is_listed(&locks, all[i].pid, path, file))
+			all[kept++] = all[i];
+	}
+	text_free(&locks);
+	return kept;
+}
+
 /* Whether the call H has returned, and has left FILE to its keeper. */
 static bool
 is_left_to_keeper(const struct file_holder *h, const struct stat *file)
@@ -330,6 +365,7 @@ file_holder_find(const struct file_names *names, size_t *count)
 	read_locks(&locks);
 	for (int i = 0; i < names->count; i++) {
 		const char *path = names->paths[i];
+		size_t first = *count;
 
 		if (stat(path, &file) == -1)
 			continue;
@@ -337,6 +373,7 @@ file_holder_find(const struct file_names *names, size_t *count)
 		     at += strlen(locks.data + at) + 1)
 			if (parse(&one, locks.data + at, path, &file))
 				all = add(all, count, one, path, &file);
+		*count = drop_released(all, first, *count, path, &file);
 		all = add_returned(all, count, path, &file);
 		if (!proc_exists("locks") && kernel_is_gvisor())
 			all = add_openers(all, count, path, &file);

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-# suite: tier=quick area=supervisor,protocol limit=420 plain-only short='--seconds 11'
+# suite: tier=quick area=supervisor,protocol limit=420 plain-only short='--seconds 14'
 """Twelve contenders on four locks, while whoever holds one is stopped, killed, cut off or robbed (TAP).
 
 usage: chaos.py [--backend NAME] [--seconds S] [--seed N] [--only SCENE]... [--fault NAME]
@@ -14,6 +14,8 @@ The scenes, one after the other, each with a private server behind a proxy of it
     forgets  as well, but the server loses its data or the lock, now and then twice in a row, and --now frees locks; newcomers
              take them: two at once no longer than renewal + I/O timeout + grace, and nobody who was run into calls it a success
              (checker.py says what cannot be known if the server forgets again before it was asked)
+    cache    the server is flushed, or a cache fills it and it evicts keys, while newcomers ask: never two at once, and no job is
+             stopped, unless its lock was taken in its first 0.1 s
 
 This describes the native backend.  For the others, backends.py says which faults and checks apply.  A fault that frees a held
 lock at once, such as the reset of a key, occurs only in "forgets".
@@ -59,9 +61,10 @@ CONTENDERS, LOCKS = 12, ("l0", "l1", "l2", "l3")
 SCALE = 4 if gvisor.INSIDE else 1  # there, twelve contenders can delay a reply by more than 100 ms
 TTL_MS, KILL_MS, IO_MS = 1200 * SCALE, 150 * SCALE, 100 * SCALE
 SLACK_MS = 50  # the slack follows from the ttl (rules.md: dead before the end)
-OPTIONS = ["-t", f"{TTL_MS}ms", "-k", f"{KILL_MS}ms", "--io-timeout", f"{IO_MS}ms"]
+OPTIONS = ["-t", f"{TTL_MS}ms", "-k", f"{KILL_MS}ms"]
+RECALL_MS = 400 * SCALE  # the I/O timeout in the scene "cache": a newcomer waits that long for a forgotten holder
 RENEW_MS = TTL_MS / 3
-OVERLAP = (RENEW_MS + IO_MS + KILL_MS) / 1e3  # seconds (rules.md: no long overlap)
+WARM_UP = 0.1  # seconds: a holder subscribes after that
 WAIT = 10  # seconds: the -w of a contender
 ROUND = 120  # seconds: a longer run is several, with the seeds that follow
 MARK = (1 << 32) + random.SystemRandom().getrandbits(32)  # see tools/marked.c
@@ -212,7 +215,7 @@ class Contender(threading.Thread):
             file = os.path.join(self.scene.directory, f"{self.lock}.{self.number}.{count}")
             options, job = self.job(file, ms)
             options += ["-n"] if self.newcomer else ["-w", f"{WAIT}s"]
-            options += self.scene.backend.options
+            options += self.scene.options
             env = dict(os.environ, NETFLOCK_URL=self.scene.url)
             with open(file + ".err", "w+", encoding="utf-8") as err:
                 began = boottime()
@@ -234,6 +237,9 @@ class Scene:
     def __init__(self, backend, plan, seconds, seed):
         self.backend, self.seconds, self.seed = backend, seconds, seed
         self.name, self.forgets = plan.name, plan.forgets
+        io_ms = RECALL_MS if plan.name == "cache" else IO_MS
+        self.options = [*backend.options, "--io-timeout", f"{io_ms}ms"]
+        self.overlap = (RENEW_MS + io_ms + KILL_MS) / 1e3  # seconds (rules.md: no long overlap)
         self.faults = [fault for fault in plan.faults if applies(backend, fault, plan.forgets)]
         # Whether a fault may end a subscription.
         self.disconnects = plan.forgets or not backend.ends_with_connection
@@ -248,7 +254,7 @@ class Scene:
         self.url = self.store.url(self.proxy_sockets)
         self.over, self.guard = threading.Event(), threading.Lock()
         self.runs, self.living, self.events, self.newcomers = [], {}, [], []
-        self.amnesia = checker.Amnesia(renew=RENEW_MS / 1e3, io=IO_MS / 1e3, kill=KILL_MS / 1e3, lease=TTL_MS / 1e3,
+        self.amnesia = checker.Amnesia(renew=RENEW_MS / 1e3, io=io_ms / 1e3, kill=KILL_MS / 1e3, lease=TTL_MS / 1e3,
                                        restores=backend.restores)
         self.began = self.ended = 0.0
 
@@ -455,7 +461,7 @@ class Scene:
         """Until everybody has heard of the last forgetting; but one in four comes into that time."""
         last = max((instants[-1] for instants in self.amnesia.forgot.values()), default=0.0)
         if self.random.random() < 0.75:
-            time.sleep(max(0.0, last + OVERLAP - boottime()))
+            time.sleep(max(0.0, last + self.overlap - boottime()))
 
     def do_forget(self):
         self.settled()
@@ -469,6 +475,26 @@ class Scene:
                 server.restart(self.random.uniform(0.0, 0.3), forget=True)
             self.amnesia.outages.append((begin, boottime()))
         self.forgotten(begin, *LOCKS)
+
+    def do_flush(self):
+        self.settled()
+        self.happen("server flushed")
+        begin = boottime()
+        self.store.servers[0].probe("FLUSHDB")
+        self.forgotten(begin, *LOCKS)
+
+    def do_evict(self):
+        """A cache fills the server for a while, so that a restored lock is evicted again."""
+        self.settled()
+        self.happen("keys evicted")
+        server, begin = self.store.servers[0], boottime()
+        with server.evicting(self.random.choice(["volatile-lru", "allkeys-random"])):
+            for _ in range(self.random.randint(1, 8)):
+                server.fill()
+                self.forgotten(begin, *LOCKS)
+                self.pause(0.0, 0.1)
+        for lock in LOCKS:
+            self.taken(begin, lock)
 
     def do_delete(self):
         self.settled()
@@ -565,10 +591,26 @@ def judge_overlaps(scene, amnesia, metronome, tap):
 
     pairs = checker.overlaps(scene.runs)
     counted = [p for p in pairs if (over := excess(p)) > 0 and not excused(metronome, over, p[2])]
-    bound = f" for longer than {OVERLAP * 1e3:.0f} ms" if scene.backend.lease else " unless the lock was deleted"
+    bound = f" for longer than {scene.overlap * 1e3:.0f} ms" if scene.backend.lease else " unless the lock was deleted"
     tap.check(not counted, f"{scene.name}: never two at once" + (bound if scene.forgets else ""),
               [f"{p[0] * 1e3:.1f} ms: {checker.story(p, amnesia)}" for p in counted])
     return pairs, counted
+
+
+def judge_cache(scene, pairs, metronome, tap):
+    def is_exposed(run):
+        late = metronome.worst(run.first, run.first + WARM_UP)
+        return checker.was_taken_early(run, scene.runs, scene.amnesia, WARM_UP + 0.05 * pace.factor() + late)
+
+    def was_stalled(begin, end):
+        return metronome.worst(begin, end) >= RECALL_MS / 2e3
+
+    counted = [p for p in pairs if not is_exposed(p[1]) and not was_stalled(p[2].began, p[2].first)]
+    tap.check(not counted, "cache: no call gets the lock of a running job",
+              [f"{p[0] * 1e3:.1f} ms: {checker.story(p, scene.amnesia)}" for p in counted])
+    stopped = [f"{r.name}: {r.said}" for r in scene.runs
+               if r.status == 76 and r.ran and not is_exposed(r) and not was_stalled(r.first, r.ended)]
+    tap.check(not stopped, "cache: no job is stopped", stopped)
 
 
 def judge_calm(scene, metronome, tap):
@@ -591,6 +633,8 @@ def judge(scene, metronome, tap):
         amnesia.stalls = metronome.stalls(IO_MS / 4)
         amnesia.outages += metronome.stalls(IO_MS)  # long enough to make a request time out
     pairs, counted = judge_overlaps(scene, amnesia, metronome, tap)
+    if name == "cache":
+        judge_cache(scene, pairs, metronome, tap)
     ran = [r for r in runs if r.ran]
     if scene.backend.fences:
         fallen = checker.fences(runs, amnesia)
@@ -632,9 +676,11 @@ SAFE = ["kill_front", "kill_keeper", "kill_command", "term", "stop_front", "stop
         "waiter", "connections", "network", "server_stop", "restart", "restart_empty", "reset", "reset"]
 FORGETFUL = ["kill_front", "kill_keeper", "stop_front", "stop_command", "connections", "server_stop", "reset", "forget", "forget",
              "delete", "reset_now", "reset_now"]
+CACHE = ["flush", "evict"]
 # Its name, its share of the time, its faults, whether a proxy interferes, and whether held locks may be freed.
 Plan = collections.namedtuple("Plan", "name share faults nuisance forgets")
-SCENES = [Plan("calm", 1, [], False, False), Plan("faults", 5, SAFE, True, False), Plan("forgets", 5, FORGETFUL, False, True)]
+SCENES = [Plan("calm", 1, [], False, False), Plan("faults", 5, SAFE, True, False), Plan("forgets", 5, FORGETFUL, False, True),
+          Plan("cache", 3, CACHE, False, True)]
 
 
 def applies(backend, fault, forgets):
@@ -651,10 +697,10 @@ def applies(backend, fault, forgets):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, usage=argparse.SUPPRESS)
     parser.add_argument("--backend", choices=BACKENDS, default=os.environ.get("CHAOS_BACKEND") or "netflock")
-    parser.add_argument("--seconds", type=float, default=float(os.environ.get("CHAOS_SECONDS") or 66))
+    parser.add_argument("--seconds", type=float, default=float(os.environ.get("CHAOS_SECONDS") or 84))
     parser.add_argument("--seed", type=int, default=int(os.environ.get("TEST_SEED") or random.SystemRandom().randrange(1 << 31)))
     parser.add_argument("--only", action="append", choices=[s.name for s in SCENES])
-    parser.add_argument("--fault", choices=sorted({*SAFE, *FORGETFUL}), metavar="NAME", help="no other fault than this one")
+    parser.add_argument("--fault", choices=sorted({*SAFE, *FORGETFUL, *CACHE}), metavar="NAME", help="no other fault than this one")
     options = parser.parse_args()
     for variable in [v for v in os.environ if v.startswith("NETFLOCK_") or v in ("REDIS_URL", "REDISCLI_AUTH")]:
         if variable not in ("NETFLOCK_JOB", "NETFLOCK_CONFIG"):
@@ -665,6 +711,8 @@ def main():
     for sentence, good in checker.self_test():
         tap.check(good, sentence)
     scenes = [s for s in SCENES if not options.only or s.name in options.only]
+    if not BACKENDS[options.backend].restores:
+        scenes = [s for s in scenes if s.name != "cache"]
     if options.fault:
         scenes = [s._replace(faults=[options.fault]) for s in scenes if options.fault in s.faults]
     share = sum(s.share for s in scenes)

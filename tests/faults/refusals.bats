@@ -262,22 +262,6 @@ lock_was_evicted() { $R SET x y >/dev/null 2>&1; [ "$($R EXISTS "netflock:{$lock
 	assert_free
 }
 
-@test "the lock is evicted from a full cache, and somebody takes it: the first one is dead within a renewal interval, 76" {
-	local evicted
-	background "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/beat" -t "$BEATS"
-	local first=$PID err=$ERR
-	wait_until beats "$BEATS"
-	wait_until renewing
-	# A renewal may come in between, and bring it back.
-	until evict && evicted=$(boottime_ms) && "$NETFLOCK" -n "$lock" -- true 2>/dev/null; do :; done
-	finish "$first"
-	assert_status 76
-	file_said "$err" lost-to why=@robbed || assert_said_in "$err" lost why=@robbed
-	# Renewal interval, I/O timeout, grace (rules.md: no long overlap).
-	assert_between $(($(last_beat "$BEATS") - evicted)) 0 $((RENEWAL + IO_TIMEOUT + KILL_AFTER + $(stall_ms))) "ms that it ran on"
-	assert_free
-}
-
 # The command ends while the server refuses: its own status, and one warning with the reason.
 release_is_refused() {
 	local reply=REPLY_$1

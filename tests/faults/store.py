@@ -4,6 +4,7 @@
 import contextlib
 import fcntl
 import os
+import re
 import shutil
 import subprocess
 import time
@@ -12,6 +13,7 @@ import launcher
 
 # The keys of the native backend that exist only while a lock has holders or waiters.
 BUSY_KEYS = (":queue", ":waiters", ":leases", ":holders")
+CACHE_KEYS, CACHE_BYTES = 40, 1 << 20
 
 
 def is_locked(path):
@@ -36,6 +38,20 @@ class Server(launcher.Server):
         if forget:
             shutil.rmtree(os.path.join(self.directory, "appendonlydir"), ignore_errors=True)
         self.start()
+
+    @contextlib.contextmanager
+    def evicting(self, policy):
+        """Leave room for half of what fill() writes."""
+        used = int(re.search(r"used_memory:(\d+)", self.probe("INFO", "memory"))[1])
+        self.probe("CONFIG", "SET", "maxmemory-policy", policy)
+        self.probe("CONFIG", "SET", "maxmemory", str(used + CACHE_BYTES // 2))
+        yield
+        self.probe("CONFIG", "SET", "maxmemory", "0")
+
+    def fill(self):
+        """Write as a cache does."""
+        for _ in range(CACHE_KEYS):
+            self.probe("SET", f"cache:{time.monotonic_ns()}", "x" * (CACHE_BYTES // CACHE_KEYS), "EX", "2")
 
     def holders(self, lock):
         """[(pid of the front, state)]"""

@@ -176,6 +176,7 @@ bit ran;		/* who releases had the lock, to his knowledge */
 #define HOLDS(k) (ph[k] == RUN || (ph[k] == GOT && dl[k] > 0))
 #define FREE ((ends == 0 || state == ENDED) && kept == 0)
 #define IN_USE (ends > 0 && state != ENDED && state != BARRED)
+#define LATEST (state == BARRED && waited > fence -> waited : fence)
 #define LISTENS(k) (sub[k] && (k) != ELSEWHERE)
 /* He keeps all his promises; a server that went back knows older ones. */
 #define FAITHFUL(k) (ph[k] == WAIT && LISTENS(k))
@@ -470,6 +471,9 @@ inline learn()
 #endif
 		knew[who] = fence;
 		till[who] = last
+	:: !IN_USE && !FREE && LATEST > knew[who] ->
+		knew[who] = LATEST;
+		till[who] = 0
 	:: else
 	fi
 }

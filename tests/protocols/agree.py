@@ -120,7 +120,7 @@ class Model:
             return False
         self.state, self.owner, self.text = 'held back', '-', True
         self.ends, self.kept = max(self.ends, self.now + hold), 0
-        self.waited = max(fence, waited)
+        self.waited, self.held_for = max(fence, waited), self.ends - self.now
         return True
 
     def its_turn(self, t, knew):
@@ -153,6 +153,10 @@ class Model:
         if self.ends > self.now and self.state != 'held back' \
                 and (self.fence, self.ends) > (fence, ends):
             return max(hold, HOLD), self.fence, self.ends
+        held_back = self.state == 'held back'
+        latest = max(self.fence, self.waited if held_back else 0)
+        if latest > fence and not self.free():
+            return max(hold, self.held_for if held_back else HOLD), latest, 0
         return knew
 
     def ask_again(self, t):

@@ -101,6 +101,13 @@ session_hold(struct session *s)
 }
 
 void
+session_yield(struct session *s, int64_t until)
+{
+	if (until > s->where->yield_until)
+		s->where->yield_until = until;
+}
+
+void
 session_interrupt(struct session *s, int fd)
 {
 	s->interrupt = fd;

@@ -100,6 +100,8 @@ void session_follow_redirects(struct session *s, bool follow);
  * requests (rules.md: the Sentinels confirm).
  */
 void session_hold(struct session *s);
+/* Delay a request that acquires until UNTIL, or by half its time at most. */
+void session_yield(struct session *s, int64_t until);
 /* FD readable: session_call() returns RESULT_INTERRUPTED; -1 for never. */
 void session_interrupt(struct session *s, int fd);
 /* The longest reply accepted, in bytes; SESSION_CAP until then. */

@@ -253,4 +253,5 @@ def _(w):
         enlist(w, 'drop')
         equal(days(w)['pile'], 6)
         enlist(w, 'keep', call(now))
-        equal(days(w), {'': 3000, 'schedule': None, **dict.fromkeys(records, 3000), **dict.fromkeys(others, listed)})
+        equal(days(w), {'': 3000, 'schedule': None, **dict.fromkeys(records, 3000), 'pause': None,
+                        **dict.fromkeys(others, listed)})

@@ -35,7 +35,6 @@
 #include "base/error/failure.h"
 #include "base/error/status.h"
 #include "redis/session/session_inner.h"
-#include "redis/session/session_restart.h"
 #include "redis/url/url.h"
 
 #define COUNT(a) (sizeof(a) / sizeof(*(a)))
@@ -1648,41 +1647,6 @@ a_tcp_connection_notices_a_dead_peer(void **state)
 	(void)close(fd);
 }
 
-static int64_t
-probed(struct session *s)
-{
-	struct session_request q = session_restart_probe(s);
-	struct reply *r;
-	int64_t result;
-
-	assert_int_equal(call(s, SESSION_CALL,
-			     &(struct script){ .source = q.script->source,
-				 .sha1 = mark.sha1 },
-			     0, WORDS(""), &r),
-	    RESULT_OK);
-	result = reply_integer(r, -1);
-	reply_free(r);
-	return result;
-}
-
-static void
-the_probe_finds_a_server_empty_only_if_it_can_tell(void **state)
-{
-	struct session *s = session_to(real());
-
-	(void)state;
-	(void)answer(s, WORDS("FLUSHALL"));
-	assert_int_equal(probed(s), 0);
-	(void)answer(s, WORDS("SET", "k", "v"));
-	assert_int_equal(probed(s), 1);
-	(void)answer(s, WORDS("FLUSHALL"));
-	(void)answer(s, WORDS("ACL", "SETUSER", "blind", "on", ">pw", "+@all",
-			    "-info"));
-	(void)answer(s, WORDS("AUTH", "blind", "pw"));
-	assert_int_equal(probed(s), 1);
-	session_free(s);
-}
-
 int
 main(void)
 {
@@ -1734,8 +1698,6 @@ main(void)
 		cmocka_unit_test(a_child_leaves_its_parents_resolver_alone),
 		cmocka_unit_test(half_of_the_time_stays_for_old_addresses),
 		cmocka_unit_test(a_tcp_connection_notices_a_dead_peer),
-		cmocka_unit_test(
-		    the_probe_finds_a_server_empty_only_if_it_can_tell),
 	};
 
 	return cmocka_run_group_tests(tests, set_up, tear_down);

@@ -10,6 +10,7 @@
 #define SHARED (-1) /* as a limit, since 0 leaves it exclusive here */
 #define LEASE (29698 * MS)
 #define ACQUIRE(words) "acquire(p:{a}) TAIL" words " +lasting +acquires"
+#define ACQUIRE_ONCE ACQUIRE(" '' '' '' '' '' '' '' '' 1")
 #define RENEW(words) "renew(p:{a}) TAIL " words " +lasting"
 #define RELEASE(words) "release(p:{a}) TAIL " words
 #define LEAVE RELEASE("0 n '' 0")
@@ -204,17 +205,18 @@ static const struct {
 	struct lock_call call;
 	const char *request;
 } requests[] = {
-	{ .call = { .operation = LOCK_TRY }, .request = ACQUIRE("") },
-	{ { .chain = "x,y" }, { .operation = LOCK_TRY }, ACQUIRE(" '' K x,y") },
+	{ .call = { .operation = LOCK_TRY }, .request = ACQUIRE_ONCE },
+	{ { .chain = "x,y" }, { .operation = LOCK_TRY },
+	    ACQUIRE(" '' K x,y '' '' '' '' '' 1") },
 	{ { .once_ms = 1 }, { .operation = LOCK_TRY },
-	    ACQUIRE(" '' K '' 1 40") },
+	    ACQUIRE(" '' K '' 1 40 '' '' '' 1") },
 	{ .call = { LOCK_TRY, .skip = "busy" },
-	    .request = ACQUIRE(" '' K '' '' '' busy") },
+	    .request = ACQUIRE(" '' K '' '' '' busy '' '' 1") },
 	{ .call = { LOCK_QUEUE, .skip = "busy" },
 	    .request = ACQUIRE(" 0 K ''") },
 	{ { WITH_B, SCHEDULED }, { .operation = LOCK_TRY },
 	    "acquire(p:{a} p:{b}) TAIL '' '' '' '' '' '' '' " CLAIM
-	    " +lasting +acquires" },
+	    " 1 +lasting +acquires" },
 	{ .call = { .operation = LOCK_RENEW }, .request = RENEW("7 -") },
 	{ { .limit = SHARED }, { LOCK_RENEW, .stopping = true },
 	    RENEW("7 - 1") },
@@ -492,7 +494,7 @@ TEST(a_lease_counts_from_before_its_request)
 	int64_t sent = clock_now;
 
 	open_lock(NULL);
-	ask(LOCK_TRY, ACQUIRE(""), "PENDING", RESULT_PENDING);
+	ask(LOCK_TRY, ACQUIRE_ONCE, "PENDING", RESULT_PENDING);
 	assert_watches("0 in 3000");
 	clock_now += 100 * MS;
 	n->requests->answer = HELD;
@@ -672,10 +674,10 @@ TEST(an_unanswered_attempt_is_withdrawn_and_named_by_the_next)
 	assert_string_not_equal(n->id, first);
 	assert_memory_equal(n->abandoned, first, TOKEN_SIZE - 1);
 	exchange("goodbye: " LEAVE, "OK");
-	ask(LOCK_TRY, ACQUIRE(" '' '' '' '' '' '' ID,ID,"), "[busy 0]",
+	ask(LOCK_TRY, ACQUIRE(" '' '' '' '' '' '' ID,ID, '' 1"), "[busy 0]",
 	    RESULT_BUSY);
-	ask(LOCK_TRY, ACQUIRE(""), "BROKEN", RESULT_BROKEN);
-	ask(LOCK_TRY, ACQUIRE(""), HELD, RESULT_OK);
+	ask(LOCK_TRY, ACQUIRE_ONCE, "BROKEN", RESULT_BROKEN);
+	ask(LOCK_TRY, ACQUIRE_ONCE, HELD, RESULT_OK);
 	/* The list stops growing when it is full. */
 	for (int i = 0; i < 40; i++)
 		assert_int_equal(lock_start_over(&n->lock, NULL), 0);
@@ -717,8 +719,8 @@ TEST(leaving_connects_only_if_the_server_may_have_something)
 TEST(unfinished_work_on_the_server_is_continued)
 {
 	open_lock(NULL);
-	exchange(ACQUIRE(""), "[more]");
-	ask(LOCK_TRY, ACQUIRE(""), HELD, RESULT_OK);
+	exchange(ACQUIRE_ONCE, "[more]");
+	ask(LOCK_TRY, ACQUIRE_ONCE, HELD, RESULT_OK);
 	exchange(RELEASE("7000 n '' 0"), "[ok 0 1]");
 	exchange(LEAVE, "[ok 0 1]");
 	exchange(LEAVE, "[ok 0 0]");
@@ -730,10 +732,10 @@ TEST(unfinished_work_on_the_server_is_continued)
 TEST(a_grant_to_a_refused_login_is_undone_but_never_a_held_lock)
 {
 	open_lock(NULL);
-	exchange(ACQUIRE(""), "REFUSED login" HELD);
+	exchange(ACQUIRE_ONCE, "REFUSED login" HELD);
 	ask(LOCK_TRY, "undo: " LEAVE, "BROKEN later", RESULT_REFUSED);
 	assert_string_equal(out.failure.text, "login");
-	exchange(ACQUIRE(""), "REFUSED login" HELD);
+	exchange(ACQUIRE_ONCE, "REFUSED login" HELD);
 	ask(LOCK_TRY, "undo: " LEAVE, "PENDING", RESULT_PENDING);
 	ask(LOCK_LEAVE, "goodbye: " LEAVE, "REFUSED [ok]", RESULT_REFUSED);
 
@@ -779,11 +781,12 @@ TEST(only_a_hash_in_the_main_key_is_migrated)
 
 	open_lock(NULL);
 	for (size_t i = 0; i < COUNT(others); i++)
-		ask(LOCK_TRY, ACQUIRE(""), others[i], RESULT_FAILED);
-	exchange(ACQUIRE(""), "[foreign p:{a} hash]");
-	exchange(
-	    "migrate(p:{a}) TAIL acquire +lasting +acquires", "[migrated]");
-	ask(LOCK_TRY, ACQUIRE(""), HELD, RESULT_OK);
+		ask(LOCK_TRY, ACQUIRE_ONCE, others[i], RESULT_FAILED);
+	exchange(ACQUIRE_ONCE, "[foreign p:{a} hash]");
+	exchange("migrate(p:{a}) TAIL '' '' '' '' '' '' '' '' 1 acquire "
+		 "+lasting +acquires",
+	    "[migrated]");
+	ask(LOCK_TRY, ACQUIRE_ONCE, HELD, RESULT_OK);
 	exchange(RENEW("7000 -"), "[foreign p:{a} hash]");
 	ask(LOCK_RENEW, "migrate(p:{a}) TAIL 7000 - renew +lasting",
 	    "[foreign p:{a} hash]", RESULT_FAILED);

@@ -45,8 +45,9 @@ local function all(request, lease)
   for i = 1, #request.keys do add(store.read(request.keys[i]), request, lease) end
 end
 
--- Begin the lease of the client that has sent REQUEST, and return its reply.
+-- Begin the lease of the client that has sent REQUEST, unless it has `recalled` holders.  Returns its reply.
 local function acquire(request)
+  if request.recalled then return {'recalled'} end  -- rules.md: a recall
   local fence = next_fence(request)
   if not fence then return redis.error_reply('NETFLOCK fence is used up: delete the lock') end
   all(request, {state = record.HELD, fence = fence, ends = clock.now + request.tail.ttl})

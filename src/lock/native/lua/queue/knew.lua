@@ -8,6 +8,7 @@ local holders = require('lease/holders')
 local now = require('storage/clock').now
 local parts = require('storage/parts')
 local record = require('storage/record')
+local store = require('storage/store')
 
 local HOUR_MS, YEAR_MS = 3600000, 31449600000
 local knew = {}
@@ -30,6 +31,7 @@ function knew.update(ctx, request)
     local lock, holder = ctx:lock(key), known[i] and known[i].fence and known[i] or {fence = '0', ends = '0'}
     local ends = lock.sharing and parts.score(key .. ':leases', '-1') or lock.ends
     local fence, known_fence = tonumber(lock.fence), tonumber(holder.fence)
+    local latest = math.max(fence, grant.awaited_fence(lock))
     local is_newer = fence > known_fence or fence == known_fence and ends > tonumber(holder.ends)
     if lock.sharing then
       known.hold = holders.RETURN_MS
@@ -37,6 +39,10 @@ function knew.update(ctx, request)
     elseif is_newer and ends > now and lock.state ~= record.HELD_BACK then
       known.hold = math.max(known.hold, lock.tail.hold or holders.RETURN_MS)
       holder = {fence = lock.fence, ends = ends}
+    elseif latest > known_fence and not store.is_free(lock) then
+      -- Held back, or kept by --min-hold.  The server may forget its next holder before the waiter has seen it.
+      known.hold = math.max(known.hold, lock.state == record.HELD_BACK and lock.tail.ttl or lock.tail.hold or 0)
+      holder = {fence = string.format('%.0f', latest), ends = '0'}
     end
     known[i], texts[i] = holder, holder.fence .. '/' .. holder.ends
   end

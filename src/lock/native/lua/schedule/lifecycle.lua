@@ -52,6 +52,9 @@ end
 function lifecycle.scheduled(key)
   expire(key, LOCK, retention.life(key))
   expire(key, RECORDS, retention.life(key))
+  -- The documented ACLs do not allow PERSIST.
+  local pauses = redis.pcall('GET', key .. jobs.PAUSE)
+  if type(pauses) == 'string' then redis.call('SET', key .. jobs.PAUSE, pauses) end
 end
 
 -- A crontab has defined the job, which it may have dropped before.

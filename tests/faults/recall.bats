@@ -1,0 +1,253 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=protocol,connection,releases
+# A call that finds no record of a lock lets its holders restore it first (rules.md: a recall).
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
+load ../cli/common
+load ../cli/process
+load ../cli/rights
+load ../cli/several
+load ../interop/released
+
+# Such a holder renews only every 10 s by itself.
+LONG='-t 10m'
+
+setup() {
+	common_setup
+	$R FLUSHALL >/dev/null
+	IO=$(stretch 2000)
+	PATIENT="--io-timeout ${IO}ms --connect-timeout $((3 * IO))ms"
+}
+teardown() {
+	nodes_end
+	common_teardown
+}
+
+flush() { $R FLUSHDB >/dev/null; }
+# Evict every key that expires.
+evict() {
+	$R CONFIG SET maxmemory-policy volatile-lru >/dev/null
+	$R CONFIG SET maxmemory 1 >/dev/null
+	wait_until nothing_expires
+	$R CONFIG SET maxmemory 0 >/dev/null
+	$R CONFIG SET maxmemory-policy noeviction >/dev/null
+}
+nothing_expires() { ! $R INFO keyspace | grep -q 'expires=[1-9]'; }
+
+# A holder renews as soon as it has subscribed, and that must not be what restores its lock.
+is_idle() { [ "$($R PUBSUB NUMSUB "netflock:{$lock}" | tail -n 1)" -gt 0 ] && ! asks_within 50; }
+asks_within() {
+	local before
+	before=$(scripts_run)
+	pause "$(lasting "$1")"
+	[ "$(scripts_run)" != "$before" ]
+}
+hold_idle() {
+	hold "$lock" $LONG "$@"
+	wait_until is_idle
+}
+
+# assert_survives FORGET [OPTION]...: after FORGET, a call with these options is skipped, and the holder ends well.
+assert_survives() {
+	$1
+	try -n $PATIENT "${@:2}" "$lock" -- echo ran
+	assert_equal "$status:$output" 75: "after $1, with '${*:2}'"
+	release_holder
+	assert_status 0
+}
+# waited [OPTION]...: in $output, how many ms a call takes to acquire the lock.
+waited() {
+	try "$@" "$lock" -- sh -c 'echo "$NETFLOCK_WAITED_MS"'
+	assert_status 0
+	assert_stderr ""
+}
+
+@test "a running job keeps its lock after a flush or an eviction" {
+	local forget holder caller
+	while IFS='|' read -r forget holder caller; do
+		flush
+		hold_idle $holder
+		assert_survives "$forget" $caller
+	done <<-END
+		flush||
+		evict||
+		flush||-s
+		evict|-s|
+		flush|--with other|
+		evict||--with other
+		flush|--schedule @yearly|--schedule @yearly -E 75
+	END
+}
+
+@test "the holders of all slots keep them" {
+	local first
+	hold_idle --slots 2
+	first=$HOLDER
+	hold_idle --slots 2
+	assert_survives flush --slots 2
+	release_holder "$first"
+	assert_status 0
+}
+
+@test "the keepers of a descriptor and of acquire --pid restore their locks too" {
+	local form
+	for form in 'exec 9>"$0"; "$NETFLOCK" -t 10m 9' '"$NETFLOCK" acquire -t 10m --pid $$ "$0"'; do
+		lock=$BATS_TEST_TMPDIR/${#form}
+		background sh -c "$form; exec sleep 600" "$lock"
+		wait_until is_idle
+		flush
+		try -n $PATIENT "$lock" -- true
+		assert_status 75
+		kill "$PID"
+		finish
+		netflock "$lock" -- true
+	done
+}
+
+@test "a call that waits after a flush runs when the holder has ended" {
+	hold_idle
+	flush
+	background "$NETFLOCK" $PATIENT "$lock" -- echo ran
+	wait_for_waiters 1
+	[ ! -s "$OUT" ]
+	release_holder
+	assert_status 0
+	finish
+	assert_equal "$status:$(<"$OUT")" 0:ran
+}
+
+@test "a subscriber that does not answer delays one call, and refuses none" {
+	local options
+	background redis-cli -s "$SERVER_DIR/s" SUBSCRIBE "netflock:{$lock}"
+	wait_until is_idle
+	for options in '-n --io-timeout 300ms' "-w $(stretch 1000)ms --io-timeout 1m -t 10m"; do
+		flush
+		waited $options
+		[ "$output" -ge 300 ] || fail "$options: it waited $output ms"
+	done
+	$R CONFIG RESETSTAT >/dev/null
+	netflock acquire -t 1m "$lock" >/dev/null
+	assert_equal "$(scripts_run)" 1 "scripts of the next call"
+	kill "$PID"
+	finish
+}
+
+@test "a holder in another database neither refuses a call nor loses its lock" {
+	hold_idle -u "$NETFLOCK_URL?db=1"
+	waited -n --io-timeout 300ms
+	release_holder
+	assert_status 0
+	assert_equal "$(holder_stderr)" ""
+}
+
+@test "a new lock costs one script to acquire, also beside a subscriber of all channels" {
+	netflock first -- true
+	background redis-cli -s "$SERVER_DIR/s" PSUBSCRIBE '*'
+	wait_for_line "$OUT" psubscribe
+	$R CONFIG RESETSTAT >/dev/null
+	netflock acquire -t 1m "$lock" >/dev/null
+	assert_equal "$(scripts_run)" 1 scripts
+	kill "$PID"
+	finish
+}
+
+@test "a call that cannot have the lock anyway is not delayed by a waiter's subscription" {
+	hold other $LONG
+	background "$NETFLOCK" --with other "$lock" -- true
+	wait_for_waiters 1
+	try -n -t 1h --io-timeout 5m --connect-timeout 1h "$lock" -- true
+	assert_status 75
+	release_holder
+	finish
+	assert_status 0
+}
+
+@test "a signal ends the wait for a forgotten holder" {
+	background redis-cli -s "$SERVER_DIR/s" SUBSCRIBE "netflock:{$lock}"
+	local subscriber=$PID messages=$OUT
+	wait_until is_idle
+	background "$NETFLOCK" -t 1h --io-timeout 5m --connect-timeout 1h "$lock" -- echo ran
+	wait_for_line "$messages" 'free forgotten'
+	kill "$PID"
+	finish
+	assert_equal "$status:$(<"$OUT")" 143:
+	assert_free
+	kill "$subscriber"
+	finish "$subscriber"
+}
+
+@test "a scheduled job stays paused after an eviction, also if the last release has paused it" {
+	use_release
+	for side in new old; do
+		$R FLUSHALL >/dev/null
+		$side netflock --schedule '* * * * *' "$lock" -- true
+		$side netflock --pause 1d "$lock"
+		[ $side = new ] || try --schedule '* * * * *' "$lock" -- true
+		evict
+		assert_equal "$(netflock status --json "$lock" | jq -r '.. | .health? // empty')" paused "paused by $side"
+	done
+}
+
+@test "the manual's ACL user has all that a recall needs" {
+	local words
+	needs_setting acl-pubsub-default
+	mapfile -t words < <(rule nf-run)
+	assert_equal "$($R "${words[@]}")" OK
+	export REDISCLI_AUTH=PASSWORD
+	hold "$lock" $LONG --user nf-run
+	unset REDISCLI_AUTH
+	wait_until is_idle
+	flush
+	REDISCLI_AUTH=PASSWORD try -n $PATIENT --user nf-run "$lock" -- true
+	assert_status 75
+	release_holder
+	assert_status 0
+}
+
+@test "a holder of the last release restores its lock at its next renewal, or reports the loss" {
+	use_release
+	old hold "$lock" -t 3s
+	wait_until is_idle
+	assert_survives flush
+	old hold_idle
+	flush
+	waited -n --io-timeout 100ms
+	release_holder
+	assert_status 76
+}
+
+@test "a waiter of the last release outlasts a recall" {
+	use_release
+	hold_idle
+	old background "$OLD" "$lock" -- echo ran
+	wait_for_waiters 1
+	assert_survives flush
+	finish
+	assert_equal "$status:$(<"$OUT")" 0:ran
+}
+
+# bats test_tags=long
+@test "behind Sentinels, a running job keeps its lock after a flush" {
+	with_replicas
+	R="on a"
+	hold_idle
+	assert_survives flush
+}
+
+# bats test_tags=long
+@test "in a cluster, a running job keeps its lock after a flush, on each node" {
+	in_cluster
+	for name in a b c; do
+		lock=$(lock_of "$name")
+		R="on $name"
+		hold_idle
+		assert_survives flush
+	done
+}
+
+# bats test_tags=long
+@test "the last release fails the chaos of a cache" {
+	use_release
+	NETFLOCK=$OLD run python3 -B "$TESTS/faults/chaos.py" --only cache --seconds 10 3>&- 4>&-
+	grep -q '^not ok .* no call gets the lock of a running job' <<<"$output" || fail "$output"
+}

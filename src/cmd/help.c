@@ -36,7 +36,7 @@ static const struct {
 	{ STATUS_REFUSED, OPTION_URL,
 	    "the password, a permission or a certificate was refused" },
 	{ STATUS_CONFIG, OPTION_URL,
-	    "the URL or a configuration file is wrong, or a key is not a lock" },
+	    "the URL is missing, the settings are wrong, or a key is not a lock" },
 	{ STATUS_TIMEOUT, OPTION_MAX_RUNTIME,
 	    "COMMAND was stopped by --max-runtime" },
 	{ STATUS_NOEXEC, OPTION_MAX_RUNTIME, "COMMAND cannot be executed" },
@@ -48,7 +48,7 @@ static const char duration[] =
     "seconds.\n";
 static const char connection[] =
     "The server is the first of: --url, $NETFLOCK_URL, $REDIS_URL, url in\n"
-    "netflock.conf, redis://127.0.0.1:6379.\n";
+    "netflock.conf.  There is no default.\n";
 static const char cron[] =
     "CRON is the five time fields of a crontab, or a word such as @daily.  "
     "Call\nnetflock at those times on each host: only one of the calls runs "

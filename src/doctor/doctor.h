@@ -44,7 +44,7 @@ struct doctor {
 	/* filled by the caller; pointers outlive the call */
 	const struct session_settings *settings; /* its name: NULL for any lock */
 	const struct lock_backend *backend; /* the kind of lock */
-	const char *url_from; /* where the URL was said: "default" */
+	const char *url_from; /* where the URL was said: "command line" */
 	int64_t connect_ns;   /* until the first reply */
 	struct deadline_terms terms; /* of run */
 	bool default_ttl, endless;   /* as in a struct lock_request */

@@ -30,7 +30,6 @@ use_server(struct options *o)
 {
 	if (read_server(o) == -1)
 		return -1;
-	options_server_warn(o);
 	options_ignored_warn(o);
 	return 0;
 }

@@ -238,3 +238,11 @@ options_files_read(struct options *o)
 		return -1;
 	return read_file(o, SYSTEM_FILE, false);
 }
+
+const char *
+options_files_suggest(const struct options *o)
+{
+	const struct options_file *last = &o->files[o->file_count - 1];
+
+	return last->text != NULL ? last->path : SYSTEM_FILE;
+}

@@ -4,43 +4,13 @@
  * them.  Those that can let a job run twice are worth a warning.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "base/message.h"
 #include "lock/backend.h"
 #include "options/inner.h"
 #include "options/show.h"
-#include "redis/url/url.h"
 
 #define WARNING_SIZE 640
-
-/* Whether LIST names the servers of IN_EFFECT, in any order. */
-static bool
-names_the_same(const char *list, const struct url *in_effect)
-{
-	static struct url urls[LIMIT_SERVERS]; /* the stack may be small */
-	int count = options_urls_parse(list, urls, LIMIT_SERVERS, NULL);
-	int total = 0, shared = 0;
-
-	for (; in_effect != NULL; in_effect = in_effect->next, total++)
-		for (int i = 0; i < count; i++)
-			shared += url_is_same(&urls[i], in_effect);
-	options_urls_free(urls, count);
-	return count == total && shared >= total;
-}
-
-/* The url of the first file that has one, if REDIS_URL moves the locks. */
-static const struct options_value *
-overridden_url(const struct options *o)
-{
-	const struct options_value *url = o->discarded[OPTION_URL];
-
-	if (o->url_variable == NULL ||
-	    strcmp(o->url_variable, "REDIS_URL") != 0)
-		return NULL;
-	return url != NULL && !names_the_same(url->text, o->servers) ? url
-								     : NULL;
-}
 
 /* Whether BACKEND does without option ID, which a file sets. */
 static bool
@@ -87,12 +57,12 @@ options_ignored_note(
 {
 	const struct connection *by = dropped_by(o, id);
 	const struct options_value *url =
-	    id == OPTION_URL ? overridden_url(o) : NULL;
+	    id == OPTION_URL ? options_server_conflict(o) : NULL;
 	const struct options_value *lost = discarded(o, id);
 
 	dst[0] = '\0';
 	if (url != NULL)
-		snprintf(dst, size, "overrides another server in %.200s:%u",
+		snprintf(dst, size, "%.200s:%u names another server",
 		    url->file, url->line);
 	else if (lost != NULL)
 		snprintf(dst, size,
@@ -108,35 +78,13 @@ options_ignored_note(
 		    by->backend->name);
 }
 
-/* If REDIS_URL names another server than a file, returns advice for TEXT. */
-static const char *
-find_override(const struct options *o, char text[static WARNING_SIZE])
-{
-	const struct options_value *url = overridden_url(o);
-	char ours[160], theirs[160];
-
-	if (url == NULL)
-		return NULL;
-	snprintf(text, WARNING_SIZE,
-	    "$REDIS_URL (%s) overrides url in %.200s:%u (%s), so jobs "
-	    "without that variable do not share these locks",
-	    options_urls_mask(ours, sizeof(ours), o->url, true), url->file,
-	    url->line,
-	    options_urls_mask(theirs, sizeof(theirs), url->text, true));
-	return "unset REDIS_URL for netflock, or name the server of "
-	       "the locks in NETFLOCK_URL or --url";
-}
-
 /* A job without its fallback fails safely, so only THOROUGH reports that. */
 static void
 report_all(
     const struct options *o, bool thorough, options_report *report, void *arg)
 {
 	char text[WARNING_SIZE], note[300];
-	const char *advice = find_override(o, text);
 
-	if (advice != NULL)
-		report(arg, text, advice);
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		const struct options_value *v = &o->values[id];
 

@@ -281,6 +281,8 @@ int options_blame(struct options *o, const enum options_id *ids);
  * STATUS_CONFIG.
  */
 int options_files_read(struct options *o);
+/* After that: the file to which a message asks the user to add a setting. */
+const char *options_files_suggest(const struct options *o);
 /* During a reload, refuse a PATH whose opening could block the loop. */
 int options_files_check_path(struct options *o, const char *path);
 /* Take from VALUES, a weaker source, what O leaves open; AMONG NULL: all. */
@@ -362,14 +364,15 @@ const struct lock_backend *options_server_backend(
 /* What says which kind of lock it is: OPTION_URL or OPTION_PROTOCOL. */
 enum options_id options_server_kind(const struct options *o);
 bool options_server_has_prefix(const struct lock_backend *backend);
-/* Sets o->server and o->fallback.  A URL's timeout may change o->lease. */
+/*
+ * Sets o->server and o->fallback.  A URL's timeout may change o->lease.  It
+ * fails if no server is named, or if REDIS_URL conflicts with a file.
+ */
 int options_server_read(struct options *o);
 /* The same for a JOB, from the servers of its crontab ALL. */
 void options_server_adopt(struct options *job, const struct options *all);
-/* False if the default server applies. */
-bool options_server_is_named(const struct options *o);
-/* Warn if no server is named. */
-void options_server_warn(const struct options *o);
+/* After reading: the url of a file, if REDIS_URL names other servers. */
+const struct options_value *options_server_conflict(const struct options *o);
 
 /* options/urls_inherit.c -------------------------------------------------- */
 

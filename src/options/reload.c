@@ -28,14 +28,6 @@ read_again(struct options *o, bool force)
 	if (options_words_read(o) != 0 || options_read_configuration(o) == -1 ||
 	    (!force && have_same_files(o, o->previous)))
 		return false;
-	/* Each host would run all jobs, on a server of its own. */
-	if (options_server_is_named(o->previous) &&
-	    !options_server_is_named(o)) {
-		failure_set(&o->failure, STATUS_CONFIG,
-		    "'%.200s' is gone, or no longer has a url",
-		    o->previous->values[OPTION_URL].file);
-		return false;
-	}
 	return options_settle(o) == 0;
 }
 

@@ -18,14 +18,25 @@
 /* One hung request must leave time for several more. */
 #define IO_SHARE_OF_TTL 6
 
-void
-options_server_find(struct options *o)
+/* The URLs of the command line as one list; NULL if it has none. */
+static const char *
+join_urls(struct options *o)
 {
 	const struct options_value *v = &o->values[OPTION_URL];
 
-	for (int i = 0; v->count > 1 && i < v->count; i++)
+	for (int i = 0; v->count > 1 && i < v->count; i++) {
+		/* In a list it would vanish; alone, it is refused as empty. */
+		if (span_trim(span_of(v->all[i]), SPAN_SPACE).len == 0)
+			return v->all[i];
 		text_format(&o->urls, "%s%s", i > 0 ? " " : "", v->all[i]);
-	o->url = v->count > 1 ? text_string(&o->urls) : v->text;
+	}
+	return v->count > 1 ? text_string(&o->urls) : v->text;
+}
+
+void
+options_server_find(struct options *o)
+{
+	o->url = join_urls(o);
 	if (o->url != NULL)
 		return;
 	o->url = options_variable(o->url_variable = "NETFLOCK_URL");
@@ -137,25 +148,58 @@ check_urls(const struct url *urls, int count, bool here, struct failure *f)
 	return 0;
 }
 
-bool
-options_server_is_named(const struct options *o)
+/* Whether LIST names the servers of IN_EFFECT, in any order. */
+static bool
+names_the_same(const char *list, const struct url *in_effect)
 {
-	return o->url_variable != NULL || options_given(o, OPTION_URL);
+	static struct url urls[LIMIT_SERVERS]; /* the stack may be small */
+	int count = options_urls_parse(list, urls, LIMIT_SERVERS, NULL);
+	int total = 0, shared = 0;
+
+	for (; in_effect != NULL; in_effect = in_effect->next, total++)
+		for (int i = 0; i < count; i++)
+			shared += url_is_same(&urls[i], in_effect);
+	options_urls_free(urls, count);
+	return count == total && shared >= total;
 }
 
-/* Hosts that each lock in a server of their own do not keep each other out. */
-void
-options_server_warn(const struct options *o)
+const struct options_value *
+options_server_conflict(const struct options *o)
 {
-	if (options_server_is_named(o))
-		return;
-	message_say(MESSAGE_HAZARD, o->operands.name,
-	    "no server is named: using " URL_DEFAULT ", %s; name one with "
-	    "NETFLOCK_URL, or with url in netflock.conf",
-	    o->caller.chain[0] == '\0'
-		? "which other hosts do not share"
-		: "but the netflock that runs this command may use another "
-		  "one, which --url and --scrub-env hide");
+	const struct options_value *url = o->discarded[OPTION_URL];
+
+	if (o->url_variable == NULL ||
+	    strcmp(o->url_variable, "REDIS_URL") != 0)
+		return NULL;
+	return url != NULL && !names_the_same(url->text, o->servers) ? url
+								     : NULL;
+}
+
+/* Hosts that each lock in a server of their own do not exclude each other. */
+static int
+check_choice(struct options *o)
+{
+	const struct options_value *other = options_server_conflict(o);
+	char ours[160], theirs[160];
+
+	/* --show-config connects nowhere, and helps to correct the settings. */
+	if (options_flag(o, OPTION_SHOW_CONFIG))
+		return 0;
+	if (o->url == NULL)
+		return failure_set(&o->failure, STATUS_CONFIG,
+		    "no server is named: add 'url = " URL_EXAMPLE "' to %.200s "
+		    "(" URL_LOCAL_EXAMPLE "), or set NETFLOCK_URL, which cron, "
+		    "sudo and systemd do not pass on",
+		    options_files_suggest(o));
+	if (other == NULL)
+		return 0;
+	return failure_set(&o->failure, STATUS_CONFIG,
+	    "$REDIS_URL (%s) and url in %.200s:%u (%s) name different servers: "
+	    "set NETFLOCK_URL to the one that keeps the locks, or unset "
+	    "REDIS_URL",
+	    options_urls_mask(ours, sizeof(ours), o->url, true), other->file,
+	    other->line,
+	    options_urls_mask(theirs, sizeof(theirs), other->text, true));
 }
 
 /* Complete the COUNT servers in effect from the files that name them too. */
@@ -172,33 +216,28 @@ inherit_from_files(struct options *o, int count)
 	return 0;
 }
 
-/* TEXT, which option ID says, into URLS, which has room for MOST. */
+/*
+ * TEXT, which option ID says, into URLS, which has room for MOST.  If TEXT is
+ * NULL, one zeroed URL takes the settings that doctor --show-config prints.
+ */
 static int
 read_urls(struct options *o, enum options_id id,
     const char *text, struct url *urls, int most)
 {
 	struct failure *f = &o->failure;
-	int count = options_urls_parse(text, urls, most, f);
+	int count = text != NULL ? options_urls_parse(text, urls, most, f) : 1;
 	bool here = options_given_here(o, id);
 	char from[240];
 
 	if (count == -1 || check_urls(urls, count, here, f) == -1)
 		return failure_set(f, f->status, "%s: %s",
 		    name_url(o, id, from, sizeof(from)), f->text);
-	for (int i = 0; i < count; i++) {
-		/* redis://$HOST:6379, with the variable unset. */
-		if (urls[i].no_host)
-			message_say(MESSAGE_HAZARD, o->operands.name,
-			    "%s has no host: using %s, which other hosts do "
-			    "not share",
-			    name_url(o, id, from, sizeof(from)),
-			    urls[i].endpoint);
-		if (i > 0)
-			urls[i - 1].next = &urls[i];
-	}
+	for (int i = 1; i < count; i++)
+		urls[i - 1].next = &urls[i];
 	if (here && o->previous == NULL && options_urls_have_password(text))
 		hide_password(o, id);
-	if (id == OPTION_URL && inherit_from_files(o, count) == -1)
+	if (id == OPTION_URL &&
+	    (check_choice(o) == -1 || inherit_from_files(o, count) == -1))
 		return -1;
 	return options_access_read(o, id, urls, count);
 }
@@ -268,7 +307,7 @@ static int
 read_server(struct options *o)
 {
 	/* Each takes most of a page. */
-	int room = options_urls_are_several(o->url) ? LIMIT_SERVERS : 1;
+	int room = o->backend == &lock_quorum ? LIMIT_SERVERS : 1;
 	struct url_wishes wish;
 
 	o->servers = calloc((size_t)room, sizeof(*o->servers));
@@ -320,8 +359,6 @@ options_server_read(struct options *o)
 {
 	if (o->url == NULL)
 		o->url = options_text(o, OPTION_URL);
-	if (o->url == NULL)
-		o->url = URL_DEFAULT;
 	options_repeat_gather(o);
 	if (read_server(o) == -1 ||
 	    (options_given(o, OPTION_FALLBACK) && read_fallback(o) == -1))

@@ -213,7 +213,7 @@ show_row(const struct options *o, enum options_id id, struct options_setting *s)
 	snprintf(s->key, sizeof(s->key), "%s", options_table_name(id) + 2);
 	say_place(s, o, v->from_url != NULL ? url_of(o, id) : v);
 	options_ignored_note(o, id, s->note, sizeof(s->note));
-	if (id == OPTION_URL)
+	if (id == OPTION_URL && o->url != NULL)
 		options_urls_mask(s->value, sizeof(s->value), o->url,
 		    !url_has_secret(&o->servers->login));
 	else if (text != NULL && options_table[id].kind == OPTIONS_KIND_URL)

@@ -42,7 +42,7 @@ static const char help[] =
     "  -V, --version               print the version\n"
     "\n"
     "The server is the first of: $NETFLOCK_URL, $REDIS_URL, url in "
-    "netflock.conf,\nredis://127.0.0.1:6379.\n"
+    "netflock.conf.\n"
     "\n"
     "The manual: man netflock-flock\n";
 

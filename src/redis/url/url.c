@@ -15,6 +15,7 @@
 
 #define NO_SCHEME "neither redis://, rediss://, unix:// nor file:"
 #define BLANK "it contains a space or a control character"
+#define EXAMPLES ": write it as " URL_EXAMPLE ", or as " URL_LOCAL_EXAMPLE
 #define UNENCODED                                                     \
 	"a '/', '?' or '#' before the '@' (in a user or password they " \
 	"are written %%2F, %%3F, %%23)"
@@ -85,7 +86,7 @@ static int
 read_name(struct url *url, struct span host, struct failure *f)
 {
 	if (host.len == 0)
-		return url_bad(f, "the host is missing");
+		return url_bad(f, "the host is missing" EXAMPLES);
 	if (url_decode(url->host, host, PART("host", url->host), f) != 0)
 		return -1;
 	if (!span_only(span_of(url->host), ".-_"))
@@ -124,10 +125,8 @@ url_host(struct url *url, struct span authority, const struct url_query *query,
 		if (span_has(span_from(port, 1), ':'))
 			return url_bad(f, "an IPv6 address must be enclosed in "
 			    "[]");
-		if (host.len == 0 && query != NULL) {
-			url->no_host = query->host == NULL;
-			host = span_of(url->no_host ? "localhost" : query->host);
-		}
+		if (host.len == 0 && query != NULL && query->host != NULL)
+			host = span_of(query->host);
 		if (read_name(url, host, f) != 0)
 			return -1;
 	}
@@ -325,7 +324,7 @@ read_text(struct url *url, struct span s, struct failure *f)
 	bool blank = span_has(s, ' ');
 
 	if (s.len == 0)
-		return url_bad(f, "it is empty");
+		return url_bad(f, "it is empty" EXAMPLES);
 	for (size_t i = 0; i < s.len; i++)
 		if (iscntrl((unsigned char)s.at[i]))
 			return url_bad(f, BLANK);

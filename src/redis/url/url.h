@@ -9,7 +9,8 @@
  *     file:DIR                       no server: locks are files there
  *
  * A URL that redis-py accepts has the meaning that it has there, but a database
- * or a parameter that redis-py would silently drop is refused.
+ * or a parameter that redis-py would silently drop is refused.  So is a URL
+ * without a host, for which each host would use a server of its own.
  *
  *     url.c          the parts before the query
  *     url_query.c    the parameters
@@ -26,7 +27,9 @@
 struct failure;
 struct password;
 
-#define URL_DEFAULT "redis://127.0.0.1:6379"
+/* For messages that ask for a URL. */
+#define URL_EXAMPLE "redis://HOST"
+#define URL_LOCAL_EXAMPLE "redis://127.0.0.1 if no other host shares the locks"
 
 /* How TLS is done: from options, or from the URL's ssl_* parameters. */
 struct url_tls {
@@ -77,7 +80,6 @@ struct url {
 	bool tls;
 	bool unix_socket;
 	bool sentinel;	    /* one of the Sentinels of another URL */
-	bool no_host;	    /* none is named, so it is localhost */
 	char host[256];	    /* name or address, no brackets; "" for a socket */
 	char port[6];	    /* decimal, "6379" if not given */
 	char path[108];	    /* socket path; "" for TCP */

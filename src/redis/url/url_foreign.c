@@ -28,7 +28,7 @@ add_host(struct foreign *c, struct span host)
 	struct span port, name = span_before_last(host, ':', &port);
 
 	/* Anything else may be a part of a password. */
-	if (host.len == 0 || !span_only(host, ".-_:[]") ||
+	if (host.len == 0 || host.at[0] == ':' || !span_only(host, ".-_:[]") ||
 	    (name.len > 0 && !span_has(port, ']') &&
 		number_parse(port.at, port.len, UINT16_MAX) < 1))
 		return;

@@ -697,7 +697,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	NETFLOCK_URL=redis://h try doctor --show-config --password-file "$BATS_TEST_TMPDIR/pw"
 	shows password '***' "$BATS_TEST_TMPDIR/pw"
 	try doctor --show-config
-	shows url redis://127.0.0.1:6379 default
+	shows url none default
 	shows password none default
 }
 

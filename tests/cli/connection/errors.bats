@@ -50,48 +50,6 @@ while True:
 		--connect-timeout 200ms -u "redis://127.0.0.1:$port" "$lock"
 }
 
-# "/" cannot be executed: nothing is locked on a server that this machine may have.
-without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
-
-@test "nobody named a server: one line says which one it is, and that other hosts do not share it" {
-	local conf=$BATS_TEST_TMPDIR/netflock.conf
-	run --separate-stderr without_url
-	assert_status 126
-	assert_said no-server
-	assert_stderr_lines 2
-	run --separate-stderr without_url -q
-	assert_said no-server
-	(umask 077 && echo 'url = redis://127.0.0.1:6379' >"$conf")
-	for how in "-u redis://127.0.0.1:6379" "--config $conf"; do
-		run --separate-stderr without_url $how
-		assert_status 126
-		refute_said no-server
-	done
-	REDIS_URL=redis://127.0.0.1:6379 run --separate-stderr without_url
-	refute_said no-server
-	NETFLOCK_URL=redis://127.0.0.1:6379 try "$lock" /
-	refute_said no-server
-}
-
-@test "who looks at locks is told as well which server that is; doctor says it in its own way" {
-	unset NETFLOCK_URL
-	try status --connect-timeout 100ms "$lock"
-	assert_said no-server-to-look-at
-	try status -q --connect-timeout 100ms "$lock"
-	assert_said_only no-server-to-look-at
-	try doctor --connect-timeout 100ms
-	assert_equal "$stderr" ""
-}
-
-@test "a netflock below --scrub-env, or --url, is told that the outer one may use another server" {
-	try --scrub-env "$lock" -- "$NETFLOCK" "$lock.b" /
-	assert_status 126
-	assert_said no-server-nested lock="$lock.b"
-	try "$lock" -- "$NETFLOCK" "$lock.b" /
-	assert_status 126
-	refute_said no-server-nested lock="$lock.b"
-}
-
 @test "there is no such socket" {
 	fails 69 unreachable server~"'/nonexistent/s': no such file.*" -- --connect-timeout 200ms -u unix:///nonexistent/s "$lock"
 }

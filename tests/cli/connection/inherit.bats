@@ -144,7 +144,6 @@ in_two_files() {
 	refused 'the login' '$NETFLOCK_URL'
 	assert_stderr_matches NOAUTH
 	refused 'the login' --url --url "$SERVER_TCP/1"
-	NETFLOCK_URL='' REDIS_URL=$SERVER_TCP refused 'the login' '$REDIS_URL'
 	shows password-file "none default ($conf:3 is ignored with the url of that file)"
 	REDISCLI_AUTH=wrong try "$lock" true
 	assert_said_only lock-not-run trouble=@refuses why=@wrong-password

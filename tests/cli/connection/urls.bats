@@ -94,43 +94,10 @@ refute_secret() { [[ $output$stderr != *hunter* ]] || fail "the password is in: 
 	assert_status 0
 }
 
-@test "a URL whose host is missing gets a warning" {
-	try --url "redis://:$SERVER_PORT" "$lock" -- true
-	assert_status 0
-	assert_said_only url-no-host source=--url server="localhost:$SERVER_PORT"
-}
-
 @test "white space around a URL does not change its kind" {
 	NETFLOCK_URL=$' file:'$BATS_TEST_TMPDIR$'\r\n' try "$lock" -- true
 	assert_status 0
 	[ -e "$BATS_TEST_TMPDIR/$lock" ]
-}
-
-@test "a REDIS_URL that moves the locks away from the configured server is warned of" {
-	configure "url = $SERVER_TCP"
-	export NETFLOCK_URL='' REDIS_URL=redis://app:hunter2@127.0.0.1:$SERVER_PORT/5
-	try "$lock" -- $R -n 5 EXISTS "netflock:{$lock}"
-	assert_status 0
-	assert_output 1
-	assert_said_only url-overridden used="redis://app:***@127.0.0.1:$SERVER_PORT/5" place="$conf:1" unused="$SERVER_TCP"
-	try status
-	assert_stderr_matches 'REDIS_URL .* overrides url in'
-	try doctor
-	assert_status 0
-	assert_stderr ""
-	assert_output_line "warning  settings: .REDIS_URL .* overrides url in $conf:1 .*; unset REDIS_URL .*"
-	refute_secret
-	assert_matches "$(setting url)" "environment REDIS_URL \(overrides another server in $conf:1\)"
-}
-
-@test "there is no warning if REDIS_URL names the configured server, or the choice is explicit" {
-	configure "url = $SERVER_TCP"
-	NETFLOCK_URL='' REDIS_URL="redis://app:hunter2@localhost:$SERVER_PORT/0?family=0" try "$lock" -- true
-	assert_silent
-	NETFLOCK_URL=$SERVER_TCP/1 REDIS_URL=$SERVER_TCP/2 try "$lock" -- true
-	assert_silent
-	NETFLOCK_URL='' REDIS_URL=$SERVER_TCP/2 try --url "$SERVER_TCP/1" "$lock" -- true
-	assert_silent
 }
 
 @test "a safety setting of a file that the kind of lock lacks is warned of" {
@@ -176,11 +143,6 @@ refute_secret() { [[ $output$stderr != *hunter* ]] || fail "the password is in: 
 }
 
 @test "-q does not hide that the settings lead to another lock than they seem to" {
-	try -q -u "redis://:$SERVER_PORT" "$lock" -- true
-	assert_said_only url-no-host
-	configure "url = $SERVER_TCP/1"
-	NETFLOCK_URL='' REDIS_URL=$SERVER_TCP/2 try -q "$lock" -- true
-	assert_said_only url-overridden
 	configure 'once-per = 1d'
 	try -q --protocol redis-py "$lock" -- true
 	assert_said_only setting-dropped key=once-per

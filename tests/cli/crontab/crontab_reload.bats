@@ -84,16 +84,16 @@ moves() { times_said "$ERR" server-changed; }
 	roster() { $R HGET 'netflock:{shop/}:freed:#roster' members; }
 	has_visited() { [ "$(roster)" != "${before:-}" ]; }
 	crontab "$(entry job '0 0 * * *')"
-	on 1
-	REDIS_URL=$NETFLOCK_URL loop
+	on 0
+	loop -v --fallback "rediss://127.0.0.1:$(free_port)?ssl_cert_reqs=none"
 	wait_until has_visited
 	first=$(connection) before=$(roster)
-	on 1
+	on 0
 	tick 03:16 0
 	wait_until has_visited
 	assert_equal "$(connection)" "${first:?}"
 	stop
-	assert_equal "$(grep -c overrides "$ERR")" 1
+	assert_equal "$(grep -c ssl_cert_reqs "$ERR")" 1
 }
 
 @test "with an unusable file it keeps its settings, and reports each fault once" {

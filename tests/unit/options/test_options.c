@@ -91,7 +91,7 @@ static const char *const variables[] = { "NETFLOCK_URL", "REDIS_URL",
 	"REDISCLI_AUTH", "NETFLOCK_CHAIN", "LOGNAME", "USER",
 	"POSIXLY_CORRECT" };
 
-/* Each test: an empty environment, stderr in a file. */
+/* Each test: only a server in the environment, stderr in a file. */
 static int
 set_up(void **state)
 {
@@ -99,6 +99,7 @@ set_up(void **state)
 	for (size_t i = 0; i < sizeof(variables) / sizeof(variables[0]); i++)
 		unsetenv(variables[i]);
 	setenv("NETFLOCK_CONFIG", "/dev/null", 1);
+	setenv("NETFLOCK_URL", "redis://127.0.0.1", 1);
 	printed_fd = memfd_create("stderr", MFD_CLOEXEC);
 	saved_stderr = dup(STDERR_FILENO);
 	if (printed_fd == -1 || saved_stderr == -1)
@@ -181,7 +182,6 @@ the_defaults_are_those_of_the_manual(void **state)
 {
 	(void)state;
 	assert_int_equal(PARSE("backup", "true"), 0);
-	assert_non_null(strstr(printed(), "backup: no server is named"));
 	assert_string_equal(o->form->name, "run");
 	assert_string_equal(o->operands.name, "backup");
 	assert_string_equal(command(), "true");
@@ -807,6 +807,7 @@ a_bad_url_is_a_matter_of_configuration(void **state)
 	assert_int_equal(PARSE("--url", "nonsense", "n", "c"), 78);
 	assert_int_equal(strncmp(printed(), "netflock: --url: ", 17), 0);
 	assert_null(strstr(printed(), "Try"));
+	unsetenv("NETFLOCK_URL");
 	setenv("REDIS_URL", "http://x", 1);
 	assert_int_equal(PARSE("n", "c"), 78);
 	assert_int_equal(strncmp(printed(), "netflock: $REDIS_URL: ", 22), 0);

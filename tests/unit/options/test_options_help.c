@@ -177,7 +177,7 @@ describe_page(struct text *out)
 	"--sentinel-password-file --cacert --cert --key --sni --insecure "   \
 	"--protocol --connect-timeout --io-timeout --prefix " SHOWN_MESSAGES \
 	    SERVER
-#define SERVER " | DUR The netflock.conf | "
+#define SERVER " | DUR The netflock.conf. | "
 #define FAILURES "64 69 70 71 77 78 | Example: "
 #define RUN_HEAD "Usage: or: or: or: or: | Run The With With | "
 #define RUN_TAIL                                                              \
@@ -290,7 +290,7 @@ TEST(an_option_is_explained_once_for_each_meaning)
 		    .result = "In "
 			      "run|status|reset|reset-all|acquire|renew|"
 			      "release|held|doctor|history: -u | The "
-			      "netflock.conf | man netflock.conf" },
+			      "netflock.conf. | man netflock.conf" },
 	};
 
 	CHECK_CALLS(calls, describe_page);
@@ -413,7 +413,7 @@ static const struct {
 		"\n   76  the lock was lost, or may have been lost"
 		"\n   77  the password, a permission or a certificate was "
 		"refused"
-		"\n   78  the URL or a configuration file is wrong, or a key "
+		"\n   78  the URL is missing, the settings are wrong, or a key "
 		"is not a lock"
 		"\n  124  COMMAND was stopped by --max-runtime"
 		"\n  126  COMMAND cannot be executed"
@@ -421,8 +421,8 @@ static const struct {
 	{ .line = "help",
 	    .text = "\nDUR is a duration: 500ms, 30s, 5m, 1h30m, 2d, 1w, or a "
 		    "number of seconds.\nThe server is the first of: --url, "
-		    "$NETFLOCK_URL, $REDIS_URL, url in\nnetflock.conf, "
-		    "redis://127.0.0.1:6379.\n" },
+		    "$NETFLOCK_URL, $REDIS_URL, url in\nnetflock.conf.  "
+		    "There is no default.\n" },
 	{ .line = "help held",
 	    .text = "Usage: netflock held [OPTION]... NAME TOKEN\n" },
 	{ .line = "help held",

@@ -16,10 +16,15 @@
 #define IN_PS                                                   \
 	" can be read by every user of this machine (ps): use " \
 	"--password-file or NETFLOCK_URL"
-#define NO_SERVER "no server is named: using redis://127.0.0.1:6379, "
-#define NAME_ONE "; name one with NETFLOCK_URL, or with url in netflock.conf"
-#define NO_HOST \
-	" has no host: using localhost:6379, which other hosts do not share"
+#define LOCAL "redis://127.0.0.1 if no other host shares the locks"
+#define NO_SERVER(file)                                                     \
+	"no server is named: add 'url = redis://HOST' to " file " (" LOCAL  \
+	"), or set NETFLOCK_URL, which cron, sudo and systemd do not pass " \
+	"on"
+#define UNNAMED NO_SERVER("/etc/netflock.conf")
+#define EXAMPLES ": write it as redis://HOST, or as " LOCAL
+#define NO_HOST ": bad URL: the host is missing" EXAMPLES
+#define EMPTY ": bad URL: it is empty" EXAMPLES
 #define NEEDS_TLS " needs a server with TLS: --url rediss://..."
 #define OVERRIDDEN " in 'conf' is ignored, because another source overrides it"
 #define UNUSABLE " in 'conf' is ignored, because it is incomplete or unreadable"
@@ -29,10 +34,9 @@
 #define LOGIN "user = app\npassword-file = ~/pw"
 #define CLIENT "cert = ~/pw\nkey = ~/pw2"
 #define OWN_FILE "; remove it, or give this job a file of its own (--config)"
-#define OVERRIDES                                                           \
-	"), so jobs without that variable do not share these locks; unset " \
-	"REDIS_URL for netflock, or name the server of the locks in "       \
-	"NETFLOCK_URL or --url"
+#define CONFLICTS                                                           \
+	") name different servers: set NETFLOCK_URL to the one that keeps " \
+	"the locks, or unset REDIS_URL"
 
 static void
 add_string(struct text *out, const char *name, const char *value)
@@ -94,26 +98,84 @@ describe_access(struct text *out)
 	add_servers(out, options_fallback(parsed)->url);
 }
 
+TEST(a_call_is_refused_unless_it_names_the_host_of_its_server)
+{
+	static const struct call calls[] = {
+		{ .line = "NETFLOCK_URL= -q a c",
+		    .status = 78,
+		    .said = UNNAMED NOT_RUN },
+		{ .line = "NETFLOCK_URL= --cacert=ca a c",
+		    .status = 78,
+		    .said = UNNAMED NOT_RUN },
+		{ .line = "NETFLOCK_URL= --fallback=/b a c",
+		    .status = 78,
+		    .said = UNNAMED NOT_RUN },
+		{ .config = "ttl = 1m",
+		    .line = "NETFLOCK_URL= REDIS_URL= status",
+		    .status = 78,
+		    .said = NO_SERVER("conf") },
+		{ .line = "'NETFLOCK_URL= ' REDIS_URL=/a status",
+		    .status = 78,
+		    .said = "$NETFLOCK_URL" EMPTY },
+		{ .line = "-u /a --url ' ' --url ' ' status",
+		    .status = 78,
+		    .said = "--url" EMPTY },
+		{ .line = "NETFLOCK_URL=redis://:6379 status",
+		    .status = 78,
+		    .said = "$NETFLOCK_URL" NO_HOST },
+		{ .line = "-u redis://a -u redis:// -u redis://c status",
+		    .status = 78,
+		    .said = "--url" NO_HOST },
+		{ .config = "url = redis://",
+		    .line = "status",
+		    .status = 78,
+		    .said = "conf:1: url" NO_HOST },
+		{ .line = "--fallback=redis:// a c",
+		    .status = 78,
+		    .said = "--fallback" NO_HOST NOT_RUN },
+		{ .line = "NETFLOCK_URL=redis://127.0.0.1 a c",
+		    .result = "[127.0.0.1:6379]" },
+		{ .line = "NETFLOCK_URL= REDIS_URL=redis://localhost a c",
+		    .result = "[localhost:6379]" },
+	};
+
+	CHECK_CALLS(calls, describe_access);
+}
+
+TEST(redis_url_must_name_the_servers_of_the_file_unless_the_choice_is_explicit)
+{
+	static const struct call calls[] = {
+		{ .config = "url = redis://u:x@a",
+		    .line = "REDIS_URL=redis://y@b -q a c",
+		    .status = 78,
+		    .said = "$REDIS_URL (redis://***@b) and url in conf:1 "
+			    "(redis://u:***@a" CONFLICTS NOT_RUN },
+		{ .config = "url = redis://a",
+		    .line = "REDIS_URL=redis://a/1 doctor",
+		    .status = 78,
+		    .said = "$REDIS_URL (redis://a/1) and url in conf:1 "
+			    "(redis://a" CONFLICTS },
+		{ .config = "url = /a /b /c",
+		    .line = "REDIS_URL=/a status",
+		    .status = 78,
+		    .said = "$REDIS_URL (/a) and url in conf:1 (/a /b "
+			    "/c" CONFLICTS },
+		{ .config = "url = /a /b /c",
+		    .line = "'REDIS_URL=/a /b /d' status",
+		    .status = 78,
+		    .said = "$REDIS_URL (/a /b /d) and url in conf:1 (/a /b "
+			    "/c" CONFLICTS },
+		{ .config = "url = /a /b /c",
+		    .line = "'REDIS_URL=/c /a /b' status" },
+		{ .config = "url = /a",
+		    .line = "REDIS_URL=/b NETFLOCK_URL=/c status" },
+		{ .config = "url = /a", .line = "REDIS_URL=/b -u /c status" },
+	};
+
+	CHECK_CALLS(calls, NULL);
+}
+
 static const struct call sources[] = {
-	{ .line = "NETFLOCK_URL= -q a c",
-	    .result = "[127.0.0.1:6379]",
-	    .said = "a: " NO_SERVER "which other hosts do not share" NAME_ONE },
-	{ .line = "NETFLOCK_URL= NETFLOCK_CHAIN=t status",
-	    .result = "[127.0.0.1:6379]",
-	    .said = NO_SERVER
-	    "but the netflock that runs this command may use another "
-	    "one, which --url and --scrub-env hide" NAME_ONE },
-	{ .line = "NETFLOCK_URL= doctor", .result = "[127.0.0.1:6379]" },
-	{ .line = "NETFLOCK_URL=redis://:6379 -q a c",
-	    .result = "[localhost:6379]",
-	    .said = "a: $NETFLOCK_URL" NO_HOST },
-	{ .config = "url = redis://",
-	    .line = "status",
-	    .result = "[localhost:6379]",
-	    .said = "conf:1: url" NO_HOST },
-	{ .line = "--fallback=redis:// a c",
-	    .result = "[/nonexistent] [localhost:6379]",
-	    .said = "a: --fallback" NO_HOST },
 	{ .line = "-u /a -u /b -u /c -u /d -u /e -u /f -u /g status",
 	    .result = "[/a] [/b] [/c] [/d] [/e] [/f] [/g]" },
 	{ .line = "-u /a -u /b status",
@@ -613,24 +675,6 @@ TEST(a_run_warns_of_a_setting_whose_loss_can_let_it_run_twice)
 		{ .config = "min-hold = 0\nslots = 2",
 		    .line = "--protocol=redis-py a c" },
 		{ .config = "min-hold = 1m", .line = "--fallback=/b a c" },
-		{ .config = "url = redis://u:x@a",
-		    .line = "REDIS_URL=redis://y@b -q a c",
-		    .said = "a: $REDIS_URL (redis://***@b) overrides url in "
-			    "conf:1 (redis://u:***@a" OVERRIDES },
-		{ .config = "url = /a /b /c",
-		    .line = "REDIS_URL=/a status",
-		    .said = "$REDIS_URL (/a) overrides url in conf:1 (/a /b "
-			    "/c" OVERRIDES },
-		{ .config = "url = /a /b /c",
-		    .line = "'REDIS_URL=/a /b /d' status",
-		    .said = "$REDIS_URL (/a /b /d) overrides url in conf:1 (/a "
-			    "/b /c" OVERRIDES },
-		{ .config = "url = /a /b /c",
-		    .line = "'REDIS_URL=/c /a /b' status" },
-		{ .config = "url = /a",
-		    .line = "REDIS_URL=/b NETFLOCK_URL=/c status" },
-		{ .config = "url = /a", .line = "REDIS_URL=/b -u /c status" },
-		{ .config = "url = /a", .line = "REDIS_URL=/b doctor" },
 	};
 
 	CHECK_CALLS(calls, NULL);
@@ -695,10 +739,12 @@ static const struct call settings[] = {
 	    .result = "url=/b" HERE "user=none <default>conf:2 is ignored "
 		      "with the url of that file\n" },
 	{ .config = "url = /a",
-	    .line = "REDIS_URL=/b doctor",
-	    .result = "url=/b <environment REDIS_URL>overrides another "
-		      "server in conf:1\n$REDIS_URL (/b) overrides url "
-		      "in conf:1 (/a" OVERRIDES "\n" },
+	    .line = "REDIS_URL=/b doctor --show-config",
+	    .result =
+		"url=/b <environment REDIS_URL>conf:1 names another server\n" },
+	{ .config = "password-file = ~/pw",
+	    .line = "NETFLOCK_URL= doctor --show-config",
+	    .result = "password-file=~/pw <conf:1>\npassword=*** <~/pw>\n" },
 	{ .config = "ttl = none\nslots = 2\nshared = no\nprotocol = "
 		    "redis-py",
 	    .line = "-u file:/d doctor",
@@ -782,8 +828,7 @@ TEST(a_loop_takes_a_changed_file_only_if_it_is_valid_and_names_a_server)
 	assert_non_null(next);
 	options_free(next);
 	assert_stays(parsed, "frob = 1", "conf:1: unknown key 'frob'");
-	assert_stays(
-	    parsed, "ttl = 1m", "'conf' is gone, or no longer has a url");
+	assert_stays(parsed, "ttl = 1m", NO_SERVER("conf"));
 	assert_stays(parsed, "url = /a\nquiet = yes\nttl = 1",
 	    "conf:3: --ttl 1 is too short: a lease must be longer than 1s");
 	assert_true(message_is_shown(MESSAGE_STARTED));
@@ -796,9 +841,6 @@ TEST(a_loop_takes_a_changed_file_only_if_it_is_valid_and_names_a_server)
 	assert_true(message_verbose());
 	assert_stays(next, "url = /b\nverbose = yes", NULL);
 	options_free(next);
-
-	PARSE(.config = "", .line = "NETFLOCK_URL= --crontab=f --loop shop");
-	options_free(reload(parsed, "ttl = 1m"));
 }
 
 TEST(a_reload_keeps_the_password_of_the_command_line_without_a_new_warning)

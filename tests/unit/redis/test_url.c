@@ -396,15 +396,21 @@ other_schemes_are_named(void **state)
 }
 
 static void
-a_missing_host_is_localhost_and_is_noted(void **state)
+a_url_without_a_host_is_refused(void **state)
 {
 	(void)state;
-	endpoint_is("redis://", "localhost:6379");
-	endpoint_is("redis://u:p@:7000/1", "localhost:7000");
-	assert_true(good("redis:///1").no_host);
-	assert_false(good("redis://@h").no_host);
+	bad("redis://", "the host is missing");
+	bad("rediss://", "the host is missing");
+	bad("redis://:6379", "the host is missing");
+	bad("redis:///2", "the host is missing");
+	bad("redis://:pw@", "the host is missing");
+	bad("redis://u:p@:7000/1", "the host is missing");
+	bad("redis://?host=&port=7", "the host is missing");
+	bad("redis://,b", "the host is missing");
+	bad("redis+sentinel:///db", "the host is missing");
+	bad(":6380,ssl=True", "neither");
+	endpoint_is("redis://@h", "h:6379");
 	endpoint_is("redis://?host=h&port=7", "h:7");
-	assert_false(good("redis://?host=h").no_host);
 	endpoint_is("redis://a:1?host=b&port=2", "a:1");
 	bad("redis://a,b?port=2", "several hosts");
 }
@@ -535,7 +541,7 @@ a_password_that_breaks_the_url_is_not_shown(void **state)
 {
 	(void)state;
 	bad("redis://ops:hunter2", "port");
-	bad("redis://:hunter2", "port");
+	bad("redis://:hunter2", "the host is missing");
 	bad("redis://ops:a@b?hunter2=c@h", "%2F");
 	bad("redis://ops:hunter/2@h", "%2F");
 	bad("redis://ops:hunter?2@h", "%2F");
@@ -561,7 +567,7 @@ the_endpoint_has_no_secrets(void **state)
 	endpoint_is("redis://ops:hunter2@db1/3", "db1:6379");
 	endpoint_is("redis://[::1]:7000", "[::1]:7000");
 	endpoint_is("unix://ops:hunter2@/run/s?db=1", "/run/s");
-	endpoint_is(URL_DEFAULT, "127.0.0.1:6379");
+	endpoint_is("redis://127.0.0.1", "127.0.0.1:6379");
 }
 
 static void
@@ -590,14 +596,15 @@ refused_as(const char *text, const char *why)
 #define RELATIVE "a socket's path must be absolute: unix:///run/redis.sock"
 
 static const char *const refusals[][2] = {
-	{ "", "it is empty" },
+	{ "", "it is empty: write it as redis://HOST, or as redis://127.0.0.1 "
+	      "if no other host shares the locks" },
 	{ "file:/a b", BLANK },
 	{ "\x01redis://h", BLANK },
 	{ "redis://h#a@b", UNENCODED },
 	{ "unix:///s#a@b", UNENCODED },
 	{ "redis+sentinel://h/m@x", UNENCODED },
 	{ "redis://u@h:x", BAD_PORT },
-	{ "redis://?port=x&password=a@b", BAD_PORT },
+	{ "redis://?host=h&port=x&password=a@b", BAD_PORT },
 	{ "redis://a:x,b", BAD_PORT },
 	{ "redis://[::1]1", "no ':' before the port" },
 	{ "redis://[::1%00]", "control character in the host" },
@@ -1023,7 +1030,7 @@ main(void)
 		    another_server_is_the_same_but_for_its_address),
 		cmocka_unit_test(a_directory_needs_no_server),
 		cmocka_unit_test(other_schemes_are_named),
-		cmocka_unit_test(a_missing_host_is_localhost_and_is_noted),
+		cmocka_unit_test(a_url_without_a_host_is_refused),
 		cmocka_unit_test(a_password_need_not_be_encoded),
 		cmocka_unit_test(parameters_become_settings),
 		cmocka_unit_test(strings_of_other_clients_are_translated),

@@ -42,26 +42,22 @@ find_command(struct job *job, struct failure *f)
 }
 
 int
+preflight_check_script(
+    const struct job_spec *spec, char *const *argv, struct failure *f)
+{
+	/* Such a job needs no lock, and runs as it does under cron. */
+	if (spec->lock.advisory)
+		return 0;
+	return ampersand_check(argv, spec->caller.search, f);
+}
+
+int
 preflight_prepare(
     struct job *job, const struct job_spec *spec, struct failure *f)
 {
 	if (job_open(job, spec, f) == -1 || find_command(job, f) == -1)
 		return -1;
 	return job_make_lock(job, f);
-}
-
-const char *
-preflight_hazard(const struct job *job)
-{
-	const struct job_spec *spec = job->spec;
-	char *const *argv = job->command.argv;
-	bool is_script = job->command.path != NULL && argv[1] != NULL &&
-			 strcmp(argv[1], "-c") == 0 && argv[2] != NULL;
-
-	/* The first keeps the lock, and the second excludes nobody. */
-	if (!is_script || spec->policy.wait_all || spec->lock.advisory)
-		return NULL;
-	return ampersand_warning(job->command.path, argv[2]);
 }
 
 void
@@ -77,7 +73,8 @@ preflight_record_failure(
 	if (options_hint_guess(typed) != NULL &&
 	    strchr(typed->argv[0], '/') == NULL)
 		return;
-	job->keeps_definition |= options_hint_lacks_name(typed);
+	job->keeps_definition |=
+	    job->command.path == NULL && options_hint_lacks_name(typed);
 	if (job_make_lock(job, NULL) == -1)
 		return;
 	job->lock->interrupt_fd = job->signals.fd;

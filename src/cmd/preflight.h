@@ -14,8 +14,9 @@ struct options_typed;
  */
 int preflight_prepare(
     struct job *job, const struct job_spec *spec, struct failure *f);
-/* After that: why the command would escape from its lock, or NULL. */
-const char *preflight_hazard(const struct job *job);
+/* Returns -1 with F set if a shell would detach the command ARGV of SPEC. */
+int preflight_check_script(
+    const struct job_spec *spec, char *const *argv, struct failure *f);
 /*
  * The run has failed with F before it asked for the lock.  Record that on the
  * server (rules.md: a failed start), unless it looks like a typing error.

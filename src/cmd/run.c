@@ -20,7 +20,6 @@
 struct run {
 	const struct options_typed *typed;
 	struct job job;
-	const char *hazard;	    /* to be said if the command starts */
 	struct failure failure;	    /* why the command was not started */
 	struct front_result result; /* or else how it has ended */
 	struct report report;
@@ -53,14 +52,20 @@ prepare(struct run *run, const struct job_spec *spec)
 		report_refused(&run->report, f);
 		return false;
 	}
-	if (ready) {
-		run->hazard = preflight_hazard(job);
-	} else {
+	if (!ready) {
 		explain(run, f);
-		report_refused(&run->report, f);
-		preflight_record_failure(job, run->typed, f);
+	} else if (preflight_check_script(spec, spec->program.argv, f) == -1) {
+		struct message_facts facts = job_facts(job, f->status);
+
+		/* Like a usage error, this is printed even with -q. */
+		message_tell(
+		    MESSAGE_ALWAYS, spec->lock.name, &facts, "%s", f->text);
+	} else {
+		return true;
 	}
-	return ready;
+	report_refused(&run->report, f);
+	preflight_record_failure(job, run->typed, f);
+	return false;
 }
 
 /* Ask for the lock, and wait for it as long as the user wants. */
@@ -109,9 +114,6 @@ cmd_run_job(const struct job_spec *spec, const struct options_typed *typed)
 
 	run.typed = typed;
 	if (prepare(&run, spec) && acquire(&run)) {
-		if (run.hazard != NULL)
-			message_say(MESSAGE_HAZARD, spec->lock.name, "%s",
-			    run.hazard);
 		/* A keeper runs the command while renewing, then releases. */
 		job_run(&run.job, &run.result);
 		say_outcome(&run);

@@ -6,13 +6,14 @@
 #ifndef AMPERSAND_H
 #define AMPERSAND_H
 
-/* The first "&>" that SCRIPT has as an operator, or NULL.  This is pure. */
-const char *ampersand_find(const char *script);
+struct failure;
+
 /*
- * The warning for SCRIPT if the program at the path SHELL would split it so;
- * otherwise NULL.  Only the system's sh or dash is suspected, and it is asked
- * in a child process, because sh may be bash.  SIGCHLD must not be ignored.
+ * Returns -1 with F set if ARGV calls a shell that would split its script so,
+ * and otherwise 0.  SEARCH is the PATH, or NULL.  Only the system's sh or dash
+ * is suspected, and it is asked in a child process, because sh may be bash.
+ * SIGCHLD must not be ignored.
  */
-const char *ampersand_warning(const char *shell, const char *script);
+int ampersand_check(char *const *argv, const char *search, struct failure *f);
 
 #endif

@@ -2,9 +2,12 @@
 /* netflock --crontab FILE --dry-run */
 #include <string.h>
 
+#include "base/error/failure.h"
+#include "base/message.h"
 #include "base/secrets/mask.h"
 #include "base/text/utf8.h"
 #include "cmd/call/cmd.h"
+#include "cmd/preflight.h"
 #include "cmd/print/print.h"
 #include "crontab/load.h"
 
@@ -169,6 +172,29 @@ put_notes(struct text *out, struct span notes)
 		    out, span_until(notes, "\n", &notes), 0, NOTE_INDENT);
 }
 
+/* Report the jobs that a run would refuse, and return whether there is one. */
+static bool
+report_refused(const struct crontab *c, const struct crontab_call *call)
+{
+	static char option[] = "-c";
+	bool found = false;
+
+	for (size_t i = 0; i < c->count; i++) {
+		const struct crontab_job *job = c->jobs[i];
+		char *argv[] = { (char *)(uintptr_t)job->shell, option,
+			(char *)(uintptr_t)job->command, NULL };
+		struct failure f;
+
+		if (!crontab_is_runnable(job) ||
+		    preflight_check_script(&job->settings->spec, argv, &f) == 0)
+			continue;
+		message_always(
+		    NULL, "%s:%u: %s", call->path, job->line, f.text);
+		found = true;
+	}
+	return found;
+}
+
 int
 cmd_crontab_list(const struct crontab_call *call)
 {
@@ -192,7 +218,7 @@ cmd_crontab_list(const struct crontab_call *call)
 		put_notes(&out, span_of(text_string(&notes)));
 		(void)print_out(&out, &status);
 	}
-	if (status == STATUS_OK && c.errors > 0)
+	if (status == STATUS_OK && (report_refused(&c, call) || c.errors > 0))
 		status = STATUS_CONFIG;
 	crontab_free(&c);
 	text_free(&notes);

@@ -16,6 +16,7 @@
 
 #include "base/error/failure.h"
 #include "base/message.h"
+#include "base/os/ampersand.h"
 #include "cmd/call/cmd.h"
 #include "options/job.h"
 #include "options/options.h"
@@ -80,6 +81,7 @@ static int
 prepare(const struct call *call, struct failure *f)
 {
 	struct job *job = call->job;
+	char **argv = call->spec->program.argv;
 	int opened = job_open(job, call->spec, f);
 
 	job->fdlock.fd = call->fd;
@@ -91,6 +93,10 @@ prepare(const struct call *call, struct failure *f)
 			(void)marker_open(&job->fdlock.marker, call->fd, NULL);
 		return 0;
 	}
+	/* A job in the background keeps the lock if it has the descriptor. */
+	if (call->how->close && argv != NULL &&
+	    ampersand_check(argv, call->spec->caller.search, f) == -1)
+		return -1;
 	if (job_find_holders(job, f) == -1)
 		return -1;
 	return call->how->unlock ? 0 : job_make_lock(job, f);

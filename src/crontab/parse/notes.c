@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/error/failure.h"
-#include "base/os/ampersand.h"
 #include "crontab/parse/comment.h"
 #include "crontab/parse/line.h"
 
@@ -194,13 +193,9 @@ void
 notes_on_job(const struct crontab_host *host, const struct crontab_job *job)
 {
 	unsigned line = job->last_line->number;
-	const char *hazard;
 
 	if (!host->wants_notes)
 		return;
-	hazard = ampersand_warning(job->shell, job->command);
-	if (hazard != NULL)
-		notes_add(host, line, hazard);
 	if (has_trailing_directive(host, job->command))
 		notes_add(host, line,
 		    "a comment after the command has no effect: put '# "

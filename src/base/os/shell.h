@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: MIT */
+/* How a POSIX shell reads its arguments and its script.  Checked with dash. */
+#ifndef SHELL_H
+#define SHELL_H
+
+/* The script that a shell with ARGV takes from the option -c, or NULL. */
+const char *shell_script(char *const *argv);
+/*
+ * The ">" or ">>" that first follows the operator "&" of SCRIPT without a
+ * blank, or NULL.  The result is also NULL if SCRIPT cannot be read to its end,
+ * because it is then uncertain which parts are quoted.
+ */
+const char *shell_find_ampersand(const char *script);
+
+#endif

@@ -48,7 +48,7 @@ prepare(struct run *run, const struct job_spec *spec)
 	if (report_open(&run->report, job, f) == -1)
 		ready = false;
 	if ((ready || f->status == STATUS_NOTFOUND) &&
-	    guess_refuses(job, run->typed, ready, f)) {
+	    guess_refuses(job, run->typed, f)) {
 		report_refused(&run->report, f);
 		return false;
 	}

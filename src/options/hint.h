@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * What the user perhaps meant.  Any word may be the NAME of a lock, so nothing
- * is refused for its looks: hints come with a failure only, or if the command
- * names a held lock or a scheduled job (cmd/hints/guess.h).
+ * is refused for its looks: hints come with a failure only.  The exception is a
+ * guessed subcommand (cmd/hints/guess.h).
  */
 #ifndef OPTIONS_HINT_H
 #define OPTIONS_HINT_H

@@ -95,7 +95,7 @@ candidates_add(struct candidates *c, const char *name, bool in_use)
 	size_t at;
 
 	if (rank == CANDIDATES_UNRELATED || rank < c->rank ||
-	    (c->only != 0 && rank != c->only) || (c->is_known && !in_use))
+	    (c->is_known && !in_use))
 		return;
 	if (rank > c->rank)
 		c->count = 0;

@@ -37,7 +37,6 @@ struct candidates {
 	const char *typed;    /* a name or a pattern */
 	const char *resolved; /* the same as a path without links, or NULL */
 	bool is_known; /* it is a lock's name, so only locks in use count */
-	enum candidates_rank only; /* no other counts, unless this is 0 */
 
 	enum candidates_rank rank;
 	size_t count;

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * "netflock stop backup" is valid: it runs "backup" under the lock "stop".  If
- * the lock "backup" is held, the user almost certainly guessed a subcommand,
- * and the run would start a second copy of the job.  On a terminal, the same is
- * assumed if "backup" is a scheduled job or a crontab, or if the server does
- * not rule that out in time.
+ * "netflock stop backup" would run "backup" under the lock "stop", and so
+ * without its own lock.  On a terminal, that is taken for a guessed subcommand.
+ * An unattended call may mean it, and is refused only if the lock "backup" is
+ * held.
  */
 #ifndef GUESS_H
 #define GUESS_H
@@ -17,10 +16,10 @@ struct options_typed;
 
 /*
  * Whether JOB is refused for that reason; F is set and printed then.  The
- * server is asked only if TYPED looks like a guess (options_hint_guess()).
- * WOULD_RUN: its command exists.
+ * server is asked only for an unattended call that looks like a guess
+ * (options_hint_guess()).
  */
-bool guess_refuses(struct job *job, const struct options_typed *typed,
-    bool would_run, struct failure *f);
+bool guess_refuses(
+    struct job *job, const struct options_typed *typed, struct failure *f);
 
 #endif

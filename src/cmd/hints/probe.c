@@ -2,12 +2,9 @@
 #include "cmd/hints/probe.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "base/error/failure.h"
 #include "base/time/deadline.h"
-#include "cmd/hints/candidates.h"
-#include "cmd/hints/lookup.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
 #include "lock/roster.h"
@@ -174,61 +171,4 @@ probe_is_job_of(const struct job_spec *spec, const char *crontab)
 	roster_free(&own);
 	roster_free(&parent);
 	return is_job;
-}
-
-static bool
-add_scheduled(void *candidates, const struct snapshot *lock)
-{
-	if (lock->schedule.known)
-		candidates_add(candidates, lock->name, false);
-	return true;
-}
-
-/* Search for CRONTAB/NAME.  A NAME with a slash is complete, or is a path. */
-static enum presence
-search_job(struct operator* server, const char *name,
-    char found[static LIMIT_NAME + 1])
-{
-	struct candidates c = { .typed = name, .only = CANDIDATES_SAME_END };
-	struct operator_walk walk = { .found = add_scheduled, .arg = &c };
-	struct failure ignored;
-	struct lookup lookup;
-	enum result result;
-
-	if (strchr(name, '/') != NULL)
-		return ABSENT;
-	if (!lookup_begin(&lookup, server))
-		return UNKNOWN;
-	result = operator_list(server, &walk, &ignored);
-	lookup_end(&lookup);
-	if (c.count == 0)
-		return result == RESULT_OK ? ABSENT : UNKNOWN;
-	memcpy(found, c.first[0].name, sizeof(c.first[0].name));
-	return PRESENT;
-}
-
-enum probe_scheduled
-probe_find_scheduled(const struct job_spec *spec, const char *name,
-    char found[static LIMIT_NAME + 1])
-{
-	struct roster roster = { .name = name };
-	struct operator server;
-	enum presence presence;
-	bool is_crontab = false;
-
-	if ((spec->server.backend->can & LOCK_HAS_MEMORY) == 0)
-		return PROBE_NOTHING;
-	snprintf(found, LIMIT_NAME + 1, "%s", name);
-	presence = find_schedule(spec, name, &server);
-	if (presence == ABSENT) {
-		presence = find_roster(&server, &roster);
-		is_crontab = presence == PRESENT;
-	}
-	if (presence == ABSENT)
-		presence = search_job(&server, name, found);
-	operator_close(&server);
-	roster_free(&roster);
-	if (presence == PRESENT)
-		return is_crontab ? PROBE_CRONTAB : PROBE_JOB;
-	return presence == ABSENT ? PROBE_NOTHING : PROBE_INCOMPLETE;
 }

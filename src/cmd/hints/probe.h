@@ -5,7 +5,6 @@
 
 #include <stdbool.h>
 
-#include "base/error/limits.h"
 #include "base/error/result.h"
 
 struct job;
@@ -28,18 +27,5 @@ bool probe_is_unscheduled(const struct job_spec *spec, struct roster *roster);
  * CRONTAB exists, and that the name is no crontab itself.
  */
 bool probe_is_job_of(const struct job_spec *spec, const char *crontab);
-
-enum probe_scheduled {
-	PROBE_NOTHING,
-	PROBE_JOB,
-	PROBE_CRONTAB,
-	PROBE_INCOMPLETE /* a request failed, or the time ran out */
-};
-/*
- * Whether NAME is a scheduled job, a crontab, or a crontab's job without the
- * name of the crontab, and perhaps without its hash.  FOUND gets its full name.
- */
-enum probe_scheduled probe_find_scheduled(const struct job_spec *spec,
-    const char *name, char found[static LIMIT_NAME + 1]);
 
 #endif

@@ -31,47 +31,30 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 	release_holder
 }
 
-@test "on a terminal, a guess is refused for a scheduled job that is idle, and a script's call runs" {
+@test "on a terminal, a guess is refused although the lock is free, and a script's call runs" {
 	local pair
-	netflock --schedule @yearly "$lock" true
-	for pair in 'pause:--pause DUR' stop:reset 'retire:reset --retire'; do
-		by_hand $PATIENT "${pair%:*}" "$lock"
+	for pair in 'pause:--pause DUR' unlock:reset logs:history 'retire:reset --retire'; do
+		by_hand "${pair%:*}" "$lock"
 		assert_status 64
-		assert_said_only guessed-for-job lock="${pair%:*}" job="$lock" hint="netflock ${pair#*:} $lock"
+		assert_said_only guessed-by-hand lock="${pair%:*}" hint="netflock ${pair#*:} $lock" call="netflock run ${pair%:*} $lock"
 		try $PATIENT "${pair%:*}" "$lock"
 		assert_ran
 	done
 }
 
-@test "on a terminal, a guess is refused for a crontab, and for its job without the crontab's name" {
-	printf '# netflock: %s\n0 0 29 2 * true\n' "$lock" >"$BATS_TEST_TMPDIR/crontab"
-	netflock --crontab "$BATS_TEST_TMPDIR/crontab" shop
-	by_hand $PATIENT pause shop
-	assert_said_only guessed-for-job lock=pause job=shop hint='netflock --pause DUR shop'
-	by_hand $PATIENT pause "$lock"
+@test "on a terminal, a guess is refused without a server, and without such a program" {
+	NETFLOCK_URL=unix://$BATS_TEST_TMPDIR/none by_hand --if-unreachable run unlock "$lock"
 	assert_status 64
-	assert_said_only guessed-for-job lock=pause job="shop/$lock" hint="netflock --pause DUR shop/$lock"
-}
-
-@test "on a terminal, rerun and retire of a crontab suggest calls that take its jobs" {
-	printf '# netflock: %s\n0 0 29 2 * true\n' backup orders >"$BATS_TEST_TMPDIR/crontab"
-	netflock --crontab "$BATS_TEST_TMPDIR/crontab" "$lock"
-	by_hand $PATIENT rerun "$lock"
+	assert_said_only guessed-by-hand lock=unlock
+	by_hand unlock no-such-command
 	assert_status 64
-	assert_said_only guessed-for-job lock=rerun job="$lock" hint="netflock --crontab FILE --rerun $lock/JOB"
-	netflock --crontab "$BATS_TEST_TMPDIR/crontab" --rerun "$lock/backup"
-	by_hand $PATIENT retire "$lock"
-	assert_status 64
-	assert_said_only guessed-for-job lock=retire job="$lock" hint="netflock reset --retire \"$lock/*\""
-	try reset --retire "$lock/*"
-	assert_equal "$status $output" "0 $lock/backup: retired"$'\n'"$lock/orders: retired"
+	assert_said_only guessed-by-hand lock=unlock hint='netflock reset no-such-command'
 }
 
 @test "on a terminal, a pause is refused with a duration too, but other arguments make it a command" {
-	netflock --schedule @yearly "$lock" true
 	by_hand $PATIENT pause "$lock" 2h
 	assert_status 64
-	assert_said_only guessed-for-job lock=pause job="$lock" hint="netflock --pause DUR $lock"
+	assert_said_only guessed-by-hand lock=pause hint="netflock --pause DUR $lock" call="netflock run pause $lock 2h"
 	by_hand $PATIENT pause "$lock" --full
 	assert_ran
 	hold "$lock"
@@ -80,23 +63,9 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 	release_holder
 }
 
-@test "on a terminal, a guess is refused for the program of an unnamed job" {
-	local job
-	echo "0 0 29 2 * $lock --full" >"$BATS_TEST_TMPDIR/crontab"
-	netflock --crontab "$BATS_TEST_TMPDIR/crontab" blog
-	job=$(netflock status --all --names 'blog/*')
-	by_hand $PATIENT pause "$lock"
-	assert_status 64
-	assert_said_only guessed-for-job lock=pause job="$job" hint="netflock --pause DUR $job"
-}
-
-@test "on a terminal, the command runs for an unscheduled job, after --, with --schedule, and within a job" {
+@test "on a terminal, the command runs after run or --, with --schedule, and within a job" {
 	local words
-	netflock "$lock" true
-	by_hand $PATIENT pause "$lock"
-	assert_ran
-	netflock --schedule @yearly "$lock" true
-	for words in "pause -- $lock" "--schedule @yearly check $lock" "outer -- $NETFLOCK $PATIENT log $lock"; do
+	for words in "run pause $lock" "pause -- $lock" "--schedule @yearly check $lock" "outer -- $NETFLOCK $PATIENT log $lock"; do
 		by_hand $PATIENT $words
 		assert_ran
 	done
@@ -107,7 +76,7 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 	hold "$lock"
 	for word in rerun retire; do
 		by_hand $PATIENT $word "$lock"
-		assert_said_only guessed-verb lock=$word job="$lock"
+		assert_said_only guessed-by-hand lock=$word
 		try $PATIENT $word "$lock"
 		assert_ran
 	done

@@ -52,35 +52,34 @@ MEANT="did you mean $CALL\?"
 	assert_output 'backup: retired'
 }
 
-@test "the call that is suggested for a guessed subcommand acts on the lock, or on the jobs of a crontab" {
+@test "the call that is suggested for a guessed subcommand acts on the lock, or on the job of a crontab" {
 	local word token
 	use_options --prefix app
 	printf '%s\n' '# netflock: job' '0 0 29 2 * backup' >file
 	netflock "${AT[@]}" --crontab file backup
 	for word in stop resetall; do
 		hold backup/job "${AT[@]}"
-		guess $word backup
+		guess $word backup/job
 		follow "$MEANT" '--match=--force --match'
 		finish "$HOLDER"
 		assert_status 76
 	done
-	guess rerun backup
-	follow "$MEANT" FILE=file JOB=job
+	guess rerun backup/job
+	follow "$MEANT" FILE=file
 	rm ran
 	token=$(netflock acquire "${AT[@]}" backup)
 	guess extend backup
 	follow "$MEANT" TOKEN="$token"
-	guess relase backup
+	try --connect-timeout 2m "${AT[@]}" relase backup
+	assert_said_only guessed-verb lock=relase job=backup
 	follow "$MEANT" TOKEN="$token"
 	assert_obtainable backup
 }
 
-@test "a guess is refused if the search is incomplete, and the call with run starts the command" {
-	$R ACL SETUSER no-scan on '>pw' '~*' '&*' +@all -scan
-	export NETFLOCK_URL=unix://no-scan:pw@$SERVER_DIR/s
+@test "after a guess, the call with run starts the command" {
 	AT=(--prefix app)
 	guess pause backup
-	assert_said_only guessed-unsure lock=pause job=backup
+	assert_said_only guessed-by-hand lock=pause
 	follow 'add run: (.*)'
 	rm ran
 	try pause backup

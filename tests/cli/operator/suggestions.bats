@@ -106,7 +106,7 @@ ask_as_resetter() {
 	make_shop
 	run -1 netflock --schedule @yearly failing false
 	for words in status 'status back*' 'status bakcup ordres' 'status --match back*' 'history back*' 'reset bakcup ordres' \
-		'reset --retire back*' '--pause 1h back*' '--ttl 5m pause backup'; do
+		'reset --retire back*' '--pause 1h back*'; do
 		$R CONFIG RESETSTAT
 		ask $words
 		assert_matches "$($R INFO commandstats)" 'cmdstat_scan:calls=1,' "the requests of $words"

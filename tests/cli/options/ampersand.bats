@@ -45,7 +45,7 @@ assert_refused() {
 
 @test "a refused job raises the alarm, also if its name is that of a program" {
 	lock=sync
-	try --schedule @yearly --grace 365d "$lock" sh -c 'true &>log'
+	try --schedule @monthly --grace 32d "$lock" sh -c 'true &>log'
 	assert_refused
 	try status --check "$lock"
 	assert_status 1

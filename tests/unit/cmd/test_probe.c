@@ -165,7 +165,6 @@ list(struct operator* a, struct operator_walk *walk, struct failure *f)
 
 static int connections; /* that are open */
 static const char *connected_for;
-static int last_interrupt_fd; /* when the last one was closed */
 
 static int
 open_connection(struct operator* a, const struct session_settings *settings)
@@ -178,8 +177,8 @@ open_connection(struct operator* a, const struct session_settings *settings)
 
 static void close_connection(struct operator* a)
 {
+	(void)a;
 	connections--;
-	last_interrupt_fd = a->interrupt_fd;
 }
 
 static const struct lock_operator operations = { .open = open_connection,
@@ -343,31 +342,6 @@ TEST(a_name_is_unscheduled_or_a_job_only_if_the_server_says_so)
 	CHECK_CALLS(calls, describe_schedule);
 }
 
-static void
-describe_search(struct text *out)
-{
-	char found[LIMIT_NAME + 1];
-	enum probe_scheduled scheduled;
-
-	open_job();
-	scheduled = probe_find_scheduled(&spec, spec.lock.name, found);
-	assert_int_equal(connections, 0);
-	assert_int_equal(last_interrupt_fd, -1);
-	text_put(out, text_string(&requests));
-	if (scheduled != PROBE_NOTHING)
-		text_put(out, scheduled == PROBE_INCOMPLETE ? " ?" : " found");
-}
-
-TEST(the_search_for_a_job_ends_if_the_server_does_not_answer)
-{
-	static const struct call calls[] = {
-		{ .line = "none c", .result = "get(none) roster(none) walk()" },
-		{ .line = "down c", .result = "get(down) ?" },
-	};
-
-	CHECK_CALLS(calls, describe_search);
-}
-
 /* The requests, and then the status if the run is refused. */
 static void
 describe_guess(struct text *out)
@@ -377,21 +351,20 @@ describe_guess(struct text *out)
 	bool refused;
 
 	open_job();
-	refused = guess_refuses(&job, &typed, true, &f);
+	refused = guess_refuses(&job, &typed, &f);
 	text_put(out, text_string(&requests));
 	if (refused)
 		ADD_WORD(out, "%d", f.status);
 }
 
-#define HELD(word, call) \
-	word ": not a subcommand, and the lock 'busy' is held" MEANT(call)
-#define SCHEDULED(word, name, call) \
-	word ": not a subcommand, and '" name "' is scheduled" MEANT(call)
-#define MEANT(call)                      \
-	" (did you mean 'netflock " call \
-	"'?); to run it under this name, put -- before it"
-#define TWICE(name) "get(" name ") get(" name ")"
-#define ALL(name) TWICE(name) " roster(" name ") walk()"
+#define HELD(word, call)                                              \
+	word ": not a subcommand, and the lock 'busy' is held" MEANT( \
+	    call) "to run it under this name, put -- before it"
+#define BY_HAND(word, name, call)                                       \
+	word ": not a subcommand" MEANT(                                \
+	    call) "to use it as the name of a lock, add run: netflock " \
+		  "run " word " " name
+#define MEANT(call) " (did you mean 'netflock " call "'?); "
 
 static const struct call guesses[] = {
 	{ .line = "-q stop busy",
@@ -407,7 +380,7 @@ static const struct call guesses[] = {
 	    .result = "get(busy) 64",
 	    .said = HELD("resetall", "reset-all --match busy") },
 	{ .terminal = true,
-	    .line = "rerun busy",
+	    .line = "NETFLOCK_CHAIN=t rerun busy",
 	    .result = "get(busy) 64",
 	    .said = HELD("rerun", "--schedule CRON --rerun busy COMMAND") },
 	{ .line = "start busy",
@@ -424,62 +397,30 @@ static const struct call guesses[] = {
 	{ .line = "stop nightly", .result = "get(nightly)" },
 	{ .line = "stop down", .result = "get(down)" },
 	{ .terminal = true,
-	    .line = "stop down",
-	    .result = "get(down) 64",
-	    .said = "stop: not a subcommand, and the search for a job 'down' "
-		    "is incomplete (did you mean 'netflock reset down'?); to "
-		    "run it under this name, add run: netflock run stop down" },
-	{ .terminal = true,
 	    .line = "NETFLOCK_CHAIN=t stop nightly",
 	    .result = "get(nightly)" },
 	{ .terminal = true,
 	    .line = "--schedule=@daily stop nightly",
 	    .result = "get(nightly)" },
 	{ .terminal = true,
-	    .line = "--protocol=redis-py stop nightly",
-	    .result = "get(nightly)" },
+	    .line = "stop down",
+	    .result = "64",
+	    .said = BY_HAND("stop", "down", "reset down") },
 	{ .terminal = true,
-	    .line = "stop nightly",
-	    .result = TWICE("nightly") " 64",
-	    .said = SCHEDULED("stop", "nightly", "reset nightly") },
+	    .line = "-q logs busy",
+	    .result = "64",
+	    .said = BY_HAND("logs", "busy", "history busy") },
 	{ .terminal = true,
-	    .line = "retire both",
-	    .result = TWICE("both") " 64",
-	    .said = SCHEDULED("retire", "both", "reset --retire both") },
-	{ .terminal = true,
-	    .line = "pause shop",
-	    .result = TWICE("shop") " roster(shop) 64",
-	    .said = SCHEDULED("pause", "shop", "--pause DUR shop") },
-	{ .terminal = true,
-	    .line = "rerun shop",
-	    .result = TWICE("shop") " roster(shop) 64",
-	    .said =
-		SCHEDULED("rerun", "shop", "--crontab FILE --rerun shop/JOB") },
-	{ .terminal = true,
-	    .line = "retire backup",
-	    .result = ALL("backup") " 64",
-	    .said = SCHEDULED(
-		"retire", "blog/backup", "reset --retire blog/backup") },
-	{ .terminal = true,
-	    .line = "show dump",
-	    .result = ALL("dump") " 64",
-	    .said = SCHEDULED(
-		"show", "a/b/dump-0123456789", "status a/b/dump-0123456789") },
-	{ .terminal = true,
-	    .line = "show dump-0123456789",
-	    .result = ALL("dump-0123456789") " 64",
-	    .said = SCHEDULED(
-		"show", "a/b/dump-0123456789", "status a/b/dump-0123456789") },
-	{ .terminal = true,
-	    .line = "stop bin/nightly",
-	    .result = TWICE("bin/nightly") " roster(bin/nightly)" },
-	{ .terminal = true, .line = "stop blog", .result = ALL("blog") },
-	{ .terminal = true, .line = "stop nighlty", .result = ALL("nighlty") },
-	{ .terminal = true, .line = "stop script", .result = ALL("script") },
-	{ .terminal = true, .line = "stop back", .result = ALL("back") },
+	    .line = "rerun shop/job",
+	    .result = "64",
+	    .said = BY_HAND(
+		"rerun", "shop/job", "--crontab FILE --rerun shop/job") },
+	{ .terminal = true, .line = "--with=busy stop busy" },
+	{ .terminal = true, .line = "run stop busy" },
+	{ .terminal = true, .line = "job busy" },
 };
 
-TEST(a_guess_is_refused_on_evidence_or_on_a_terminal_in_doubt)
+TEST(a_guess_is_refused_on_a_terminal_or_if_the_lock_is_held)
 {
 	CHECK_CALLS(guesses, describe_guess);
 }

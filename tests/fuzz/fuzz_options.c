@@ -161,6 +161,8 @@ check(const struct options *o)
 		check_script(o);
 	if (form->operands == OPTIONS_HOLDER)
 		check_holder(o);
+	if (options_flag(o, OPTION_SHOW_CONFIG))
+		return;
 	if (options_server(o)->url != NULL)
 		check_server(options_server(o));
 	else

@@ -188,12 +188,12 @@ const struct options_form forms[] = {
 	    .help = { .synopsis = "acquire [OPTION]... NAME",
 		.brief = "Acquire a lock for a script, and print its token.",
 		.more =
-		    "With --pid the lock is renewed while that process lives, "
-		    "and that process is\n"
-		    "stopped if the lock is lost.  Without --pid it is not "
-		    "renewed: the lock is held\n"
-		    "until --ttl expires, unless you run 'netflock renew' or "
-		    "'netflock release'.",
+		    "Give --pid or --ttl.  With --pid the lock is renewed while "
+		    "that process lives,\n"
+		    "and that process is stopped if the lock is lost.  With "
+		    "--ttl alone it is held\n"
+		    "for that long: it is not renewed, unless you run "
+		    "'netflock renew'.",
 		.success = "the lock is held, and its token was printed",
 		.example =
 		    "token=$(netflock acquire -n --pid $$ import) || exit",

@@ -8,9 +8,7 @@
 #include "cmd/call/cmd.h"
 
 #include <stdio.h>
-#include <unistd.h>
 
-#include "base/time/duration.h"
 #include "base/error/failure.h"
 #include "base/message.h"
 #include "lock/lock.h"
@@ -31,22 +29,6 @@ warn_of_pattern(const char *name)
 		message_say(MESSAGE_WARNING, name,
 		    "this is one lock with a literal name, not a pattern: jobs "
 		    "whose names match it are not paused");
-}
-
-/* The standard output is usually captured for the token. */
-static void
-announce_end(const struct options *o)
-{
-	const struct options_lease *lease = options_lease(o);
-	char ttl[24];
-
-	if (options_given_here(o, OPTION_TTL) || options_given(o, OPTION_PID) ||
-	    lease->endless || !isatty(STDERR_FILENO))
-		return;
-	message_say(MESSAGE_WARNING, options_operands(o)->name,
-	    "the lock ends in %s unless it is renewed; to hold it longer, "
-	    "acquire it with --ttl DUR or --pid $$",
-	    duration_format(ttl, sizeof(ttl), lease->ttl_ms));
 }
 
 /*
@@ -129,7 +111,5 @@ cmd_acquire(const struct options *o)
 		status = getting_refuse(&job, &f, "");
 	if (job.ended_by != 0)
 		signals_die(job.ended_by);
-	if (status == STATUS_OK)
-		announce_end(o);
 	return status;
 }

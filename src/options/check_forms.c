@@ -158,12 +158,28 @@ check_script(struct options *o)
 	return 0;
 }
 
+/*
+ * A lease that nothing renews ends while the script goes on, so the script must
+ * choose its length.  The ttl of a file was chosen for leases that are renewed.
+ */
+static int
+check_duration(struct options *o)
+{
+	if (options_given(o, OPTION_PID) || options_given_here(o, OPTION_TTL) ||
+	    o->lease.endless)
+		return 0;
+	return options_refuse(o,
+	    "'acquire' needs to know how long to hold the lock: add --pid $$ "
+	    "for as long as the script runs, or --ttl DUR for a fixed time");
+}
+
 int
 options_check_acquire(struct options *o)
 {
 	if (options_check_common(o) == -1 || options_check_limit(o) == -1 ||
 	    check_script(o) == -1 || options_check_lease(o) == -1 ||
-	    finish(o) == -1)
+	    check_operands(o) == -1 || check_duration(o) == -1 ||
+	    use_server(o) == -1)
 		return -1;
 	options_descriptor_warn(o);
 	return 0;

@@ -246,7 +246,7 @@ static const struct {
 	{ "history", "log,logs,last,tail" },
 	{ "reset", "unlock,force-unlock,kill,stop,cancel,abort,terminate,break,"
 		   "clear,free,remove,rm,delete,del,revoke" },
-	{ "acquire", "lock" },
+	{ "acquire --ttl DUR", "lock" },
 	{ "--pause DUR", "pause,disable" },
 	{ "--resume", "resume,unpause,enable" },
 	{ "renew", "extend,refresh" },

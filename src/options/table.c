@@ -317,7 +317,7 @@ static const struct {
 	    "wait until they are free, at most that long" },
 	{ OPTION_REASON, "reset", "a note for the holder and the history" },
 	{ OPTION_REASON, "reset-all", "a note for holders and the history" },
-	{ OPTION_TTL, "acquire", "how long it is held (default: %s)" },
+	{ OPTION_TTL, "acquire", "how long it is held (with --pid, default: %s)" },
 	{ OPTION_TTL, "renew", "the new lease; without it, as long as before" },
 	{ OPTION_FENCE, "acquire", "print the fence number, too" },
 	{ OPTION_STOP_TIMEOUT, "acquire",

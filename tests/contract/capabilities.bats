@@ -7,7 +7,7 @@ load contract
 # CAPABILITY, then a command line that needs it, without the name of the lock.
 probes() {
 	cat <<-EOF
-		lease     acquire
+		lease     acquire --ttl 30s
 		pid       acquire --pid $SCRIPT
 		shared    run --shared
 		owners    run --replace
@@ -21,7 +21,7 @@ probes() {
 		memory    history
 		queue     run --if-waiting skip
 		queue     reset --waiters
-		fence     acquire --fence
+		fence     acquire --fence --ttl 30s
 		replicas  run --wait-replicas 0
 		prefix    run --prefix other
 		key       run --token é
@@ -44,7 +44,7 @@ assert_refusal() {
 	if can majority; then kind="--url given several times"; fi
 	if [ "${2:-}" = --token ]; then
 		assert_stderr_matches "^netflock: --token: invalid token "
-	elif [ "$*" = acquire ] && can pid; then
+	elif [ "$*" = 'acquire --ttl 30s' ] && can pid; then
 		assert_said needs-pid-always protocol="$BACKEND"
 	else
 		assert_stderr_matches "^netflock: ('$1'|${2:-}|${*:2}) is not possible with $kind(\$|: )"

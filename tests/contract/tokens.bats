@@ -6,7 +6,7 @@ load contract
 
 # Acquire $lock for $SCRIPT, with --pid where the backend needs it; the token is in $output.
 acquire() {
-	if can lease; then try acquire $AS "$@" "$lock"; else try acquire $AS --pid "$SCRIPT" "$@" "$lock"; fi
+	if can lease; then try acquire $AS -t 30s "$@" "$lock"; else try acquire $AS --pid "$SCRIPT" "$@" "$lock"; fi
 }
 
 @test "held and renew accept the token of a running command, and no other" {

@@ -112,7 +112,7 @@ scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0
 	soon=$(lasting 150)ms
 	netflock --once-per 1d "$lock" true
 	netflock "$lock" true
-	netflock acquire --shared "$lock.shared" # a list of all locks needs its holders
+	netflock acquire -t 30s --shared "$lock.shared" # a list of all locks needs its holders
 	begin_move a b "$(key '')" "$(key .shared)"
 	for words in "run -n --once-per 1d $lock true" "run -n $lock true" "status $lock" status "history $lock" "reset $lock" \
 		"reset-all --force"; do

@@ -58,7 +58,7 @@ sentinels_end() {
 at() { netflock -u "redis://$(address "$1")" "${@:2}"; }
 # The run is expected to go to the node "new", where the lock is held.
 assert_goes_to_new() {
-	at new acquire "$@" "$lock" >/dev/null
+	at new acquire -t 30s "$@" "$lock" >/dev/null
 	try -n "$@" "$lock" -- echo ran
 	assert_status 75
 	assert_output ""
@@ -153,7 +153,7 @@ lease() { netflock "$@" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'; }
 
 @test "a release that the Sentinels do not confirm is repeated on the new master" {
 	local token
-	token=$(at old acquire "$lock")
+	token=$(at old acquire -t 30s "$lock")
 	on old MIGRATE 127.0.0.1 "$(port new)" "netflock:{$lock}" 0 10000 COPY >/dev/null
 	# One question before the lookup of the token, one after it, and the third after the release.
 	scripted "sentinel#3+ => $(names new 1)" "sentinel => $(names old 0)"
@@ -204,7 +204,7 @@ old_ran_scripts() { on old INFO commandstats | grep -qE '^cmdstat_evalsha:calls=
 	assert_matches "$(at old status --json "$lock")" '"ttl_ms": ?44000'
 	release_holder
 	# Nobody renews this one: its length is what the script relies on.
-	netflock acquire "$lock" >/dev/null
+	netflock acquire -t 30s "$lock" >/dev/null
 	assert_matches "$(at old status --json "$lock")" '"ttl_ms": ?30000'
 }
 

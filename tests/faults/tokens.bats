@@ -64,7 +64,7 @@ overtake() {
 
 @test "the release of the same name and token in another database does not hide a loss" {
 	netflock acquire $AS --pid "$SCRIPT" "$lock"
-	netflock acquire -u "$NETFLOCK_URL?db=1" $AS "$lock"
+	netflock acquire -t 30s -u "$NETFLOCK_URL?db=1" $AS "$lock"
 	netflock release -u "$NETFLOCK_URL?db=1" --protocol redis-py "$lock" web1
 	$R DEL "$lock"
 	wait_until process_gone "$SCRIPT"

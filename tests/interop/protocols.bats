@@ -241,7 +241,7 @@ are_blocked() { [ "$PROTOCOL" != python-redis-lock ] || [ "$($R CLIENT LIST | gr
 
 @test "a script keeps Python out from acquire to release" {
 	local token
-	token=$(netflock acquire $AS "$lock")
+	token=$(netflock acquire -t 30s $AS "$lock")
 	peer_wait --ttl 30
 	try renew $AS -t 50s "$lock" "$token"
 	assert_status 0

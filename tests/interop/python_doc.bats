@@ -227,7 +227,7 @@ in_scene() {
 		[ ! -e "$REPORT.up" ] || end_report # it has lost its lock
 		begin_report "exec python3 busy.py"
 	fi
-	[[ $1 != *'"$token"'* || $1 == token=* ]] || token=$(netflock acquire -n "${OWNER[@]}" mine)
+	[[ $1 != *'"$token"'* || $1 == token=* ]] || token=$(netflock acquire -n -t 30s "${OWNER[@]}" mine)
 	: >"$NOTES"
 	run --separate-stderr in_place timeout "$(stretch "$PATIENCE")" sh -c "token=$token; $1"
 	[[ $1 != *acquire* && $1 != *token* ]] || netflock reset -q job mine || :

@@ -89,7 +89,7 @@ load peers
 	assert_status 0
 	peer_end
 	assert_equal "$output" lost
-	token=$(netflock acquire $AS "$lock")
+	token=$(netflock acquire -t 30s $AS "$lock")
 	peer release --token other
 	assert_status 76
 	peer release --token "$token"
@@ -112,10 +112,10 @@ load peers
 # like: test_double_acquire, test_owner_id, test_get_owner_id, test_token
 @test "python-redis-lock: a token of one's own choice is what Python sees, and does not let two in" {
 	like python-redis-lock
-	try acquire $AS --token 'cron on db1/é' "$lock"
+	try acquire -t 30s $AS --token 'cron on db1/é' "$lock"
 	assert_output 'cron on db1/é'
 	assert_equal "$($R --raw GET "$KEY")" 'cron on db1/é'
-	try acquire $AS --token 'cron on db1/é' -n "$lock"
+	try acquire -t 30s $AS --token 'cron on db1/é' -n "$lock"
 	assert_status 75
 	peer hold --token 'cron on db1/é'
 	assert_stderr_line 'RuntimeError: already acquired.*'
@@ -157,7 +157,7 @@ load peers
 	export NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf
 	printf '%s\n' "protocol = $PROTOCOL" 'signal-expire = 60s' >"$NETFLOCK_CONFIG"
 	for verb in release reset "reset-all --force"; do
-		token=$(netflock acquire "$lock")
+		token=$(netflock acquire -t 30s "$lock")
 		case $verb in
 		release) try release "$lock" "$token" ;;
 		reset) try reset "$lock" ;;
@@ -236,7 +236,7 @@ load peers
 @test "redis-py: what is somebody else's now, or nobody's, is neither renewed nor given back, and the lock is named" {
 	local token verb
 	like redis-py
-	token=$(netflock acquire $AS "$lock")
+	token=$(netflock acquire -t 30s $AS "$lock")
 	$R SET "$KEY" theirs
 	for verb in renew release; do
 		try $verb $AS "$lock" "$token"
@@ -280,7 +280,7 @@ load peers
 		assert_silent
 	done
 	try release $AS "$lock" "$token"
-	token=$(netflock acquire $AS "$lock")
+	token=$(netflock acquire -t 30s $AS "$lock")
 	try renew $AS "$lock" "$token"
 	assert_silent
 	try release $AS "$lock" "$token"
@@ -294,7 +294,7 @@ load peers
 	like redilock
 	try $AS -t none "$lock" -- true
 	assert_status 64
-	token=$(netflock acquire $AS "$lock")
+	token=$(netflock acquire -t 30s $AS "$lock")
 	peer release --token "$token"
 	assert_equal "$status $output" "0 released"
 }

@@ -126,9 +126,9 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 @test "every subcommand works, and so do nested calls and crontabs" {
 	printf '# netflock: job\n* * * * * touch started\n' >shop.cron
 	ln -s "$NETFLOCK" flock
-	token=$(netflock acquire job)
+	token=$(netflock acquire -t 30s job)
 	set_user default nopass -@dangerous
-	for args in {held,renew,release}" job $token" 'acquire job' status history 'reset -q --now job' 'reset-all -q --force' \
+	for args in {held,renew,release}" job $token" 'acquire -t 30s job' status history 'reset -q --now job' 'reset-all -q --force' \
 		'--crontab shop.cron shop' '-q --pause 1h shop/job' '-q --resume shop/job' doctor; do
 		try $args
 		assert_equal "$status:$stderr" 0: "$args"

@@ -108,7 +108,7 @@ fails() {
 	try -n --wait-replicas 2 "$lock" true
 	assert_status 75
 	release_holder
-	try acquire "$lock"
+	try acquire -t 30s "$lock"
 	assert_status 0
 	try renew --wait-replicas 2:50ms --connect-timeout "$(stretch 300)ms" "$lock" "$output"
 	assert_status 69

@@ -243,7 +243,7 @@ all_jobs() { netflock status --all --names "$@" | sort | paste -sd ' '; }
 @test "a run or a skip does not count for the locks of --with" {
 	exits 3 second -c 'exit 3'
 	netflock --with second first true
-	token=$(netflock acquire second)
+	token=$(netflock acquire -t 30s second)
 	exits 75 -n --with second first true
 	netflock release second "$token"
 	exits 1 --with second first false
@@ -263,10 +263,10 @@ all_jobs() { netflock status --all --names "$@" | sort | paste -sd ' '; }
 	assert_job 'failure 4 1 1 0' "$file"
 	(./flock 9) 9>descriptor
 	wait_until no_process_left
-	token=$(netflock acquire script)
-	exits 75 acquire -n script
+	token=$(netflock acquire -t 30s script)
+	exits 75 acquire -t 30s -n script
 	netflock release script "$token"
-	netflock release "$file" "$(netflock acquire "$file")"
+	netflock release "$file" "$(netflock acquire -t 30s "$file")"
 	assert_equal "$(all_jobs)" "$file"
 	assert_job 'failure 4 1 1 0' "$file"
 }
@@ -283,7 +283,7 @@ three_jobs() {
 
 @test "--all has a row for each job, and for each lock in use" {
 	three_jobs
-	netflock acquire script
+	netflock acquire -t 30s script
 	exits 0 status --all
 	host=$(awk 'NR == 3 { print $4 }' <<<"$output")
 	assert_equal "${host%%.*}" "$(uname -n | cut -d. -f1)"
@@ -347,7 +347,7 @@ three_jobs() {
 
 @test "a lock that was acquired as 'prod/*' does not hide the jobs that match" {
 	three_jobs
-	token=$(netflock acquire 'prod/*')
+	token=$(netflock acquire -t 30s 'prod/*')
 	exits 1 status --max-age 1h --names 'prod/*'
 	assert_output prod/bad
 	assert_equal "$(all_jobs 'prod/*')" 'prod/* prod/bad prod/good'
@@ -396,7 +396,7 @@ three_jobs() {
 
 @test "--max-age checks names, patterns or all jobs" {
 	three_jobs
-	netflock acquire script
+	netflock acquire -t 30s script
 	exits 0 status --max-age 1h prod/good '*/g*'
 	assert_silent
 	exits 1 status --max-age 1h 'prod/*'

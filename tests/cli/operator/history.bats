@@ -144,7 +144,7 @@ object() { python3 -Sc 'import json, sys; r = json.load(sys.stdin); print(eval(s
 
 @test "what a script did under acquire is none" {
 	local token
-	token=$(netflock acquire "$lock")
+	token=$(netflock acquire -t 30s "$lock")
 	try history "$lock"
 	assert_answered_only no-runs-of
 	netflock release "$lock" "$token"
@@ -357,9 +357,9 @@ put_runs() {
 @test "it shows who reset a script's lock and why, and no script that released its own" {
 	needs_kernel pidfd
 	local rows='[.[] | [.state, .status, .reset, .reset_reason]]' token
-	token=$(netflock acquire "$lock")
+	token=$(netflock acquire -t 30s "$lock")
 	netflock release "$lock" "$token"
-	netflock acquire "$lock"
+	netflock acquire -t 30s "$lock"
 	netflock reset --now --reason lease "$lock"
 	background sleep 1000
 	netflock acquire --pid "$PID" "$lock"

@@ -239,7 +239,7 @@ follow_kept() {
 @test "the word that a hint offers for a mistyped one is accepted" {
 	local word rest token
 	netflock "${MONTHLY[@]}" "$lock" true
-	token=$(netflock acquire "$lock.token")
+	token=$(netflock acquire -t 30s "$lock.token")
 	while read -r word rest; do
 		by_hand "$word"
 		suggested "did you mean '([^']*)'"

@@ -67,7 +67,7 @@ MEANT="did you mean $CALL\?"
 	guess rerun backup/job
 	follow "$MEANT" FILE=file
 	rm ran
-	token=$(netflock acquire "${AT[@]}" backup)
+	token=$(netflock acquire -t 30s "${AT[@]}" backup)
 	guess extend backup
 	follow "$MEANT" TOKEN="$token"
 	try --connect-timeout 2m "${AT[@]}" relase backup
@@ -144,11 +144,14 @@ MEANT="did you mean $CALL\?"
 	wait_until no_keeper
 }
 
-@test "acquire says on a terminal when the lock ends, unless it has --ttl or --pid" {
+@test "acquire is refused until its command line has --pid or --ttl" {
 	local option
-	by_hand acquire "$lock.plain"
-	assert_status 0
-	assert_said ends-unrenewed lock="$lock.plain" time=30s
+	echo 'ttl = 1h' >"$BATS_TEST_TMPDIR/conf"
+	NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf try acquire "$lock"
+	assert_status 64
+	assert_output ''
+	assert_said_only needs-duration
+	assert_free
 	background sleep 600
 	for option in '--ttl 1h' "--pid $PID"; do
 		by_hand acquire $option "$lock$option"
@@ -157,6 +160,4 @@ MEANT="did you mean $CALL\?"
 	done
 	kill "$PID"
 	wait_until no_keeper
-	try acquire "$lock"
-	assert_stderr ''
 }

@@ -143,7 +143,7 @@ ask_as_resetter() {
 @test "history says why the lock of a descriptor or of acquire has no runs, but not of a job or an unknown name" {
 	local name
 	netflock -n 9 9>file
-	netflock release script "$(netflock acquire script)"
+	netflock release script "$(netflock acquire -t 30s script)"
 	netflock --keep-history 0 /srv/job true
 	wait_until is_released "$PWD/file"
 	for name in "$PWD/file" script; do

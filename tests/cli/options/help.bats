@@ -161,7 +161,7 @@ ends_with() {
 @test "the help of each subcommand has the statuses that it ends with" {
 	local words token=0123456789abcdef0123456789abcdef
 	local nowhere=(-u unix:///nonexistent --connect-timeout 50ms) wrong=(-u "unix://nobody:wrong@$SERVER_DIR/s")
-	for words in 'run x true' status 'reset x' 'reset-all --force' 'acquire x' {renew,release,held}" x $token" history; do
+	for words in 'run x true' status 'reset x' 'reset-all --force' 'acquire -t 30s x' {renew,release,held}" x $token" history; do
 		set -- $words
 		ends_with 64 "$1" --no-such-option
 		ends_with 69 "$1" "${nowhere[@]}" "${@:2}"
@@ -171,6 +171,6 @@ ends_with() {
 	for words in 'status -q x' 'reset x' {renew,release,held}" x $token" "doctor ${nowhere[*]}" "doctor ${wrong[*]}"; do ends_with 1 $words; done
 	ends_with 0 reset-all --force
 	ends_with 0 acquire --ttl 1h x
-	for words in 'run -n x true' 'acquire -n x' 'reset -w 10ms x'; do ends_with 75 $words; done
+	for words in 'run -n x true' 'acquire -t 30s -n x' 'reset -w 10ms x'; do ends_with 75 $words; done
 	assert_equal "$(netflock help doctor | sed -nE 's/^ +([0-9]+)  .*/\1/p' | xargs)" "0 1 64 70 71 78"
 }

@@ -106,7 +106,7 @@ manual_item() {
 @test "help: what it says of an option is true in this subcommand" {
 	help_of() { "$NETFLOCK" help "$1" | sed -nE "s/^ +(-., )*$2[=A-Z]* +//p"; }
 	assert_equal "$(help_of run --ttl)" "the lease, renewed automatically (default: 30s)"
-	assert_equal "$(help_of acquire --ttl)" "how long it is held (default: 30s)"
+	assert_equal "$(help_of acquire --ttl)" "how long it is held (with --pid, default: 30s)"
 	assert_equal "$(help_of renew --ttl)" "the new lease; without it, as long as before"
 	assert_equal "$(help_of reset --token)" "take it from the holder with this token only"
 	assert_equal "$(help_of acquire --token)" "the token, instead of a random one"

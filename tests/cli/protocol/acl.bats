@@ -201,7 +201,7 @@ each_is_needed() {
 	local pid token
 	grant nf-run
 	for pid in '' "--pid $$"; do
-		token=$(as nf-run acquire $pid "$lock")
+		token=$(as nf-run acquire -t 30s $pid "$lock")
 		as nf-run renew --ttl 1m "$lock" "$token"
 		as nf-run held "$lock" "$token"
 		[ -z "$pid" ] || wait_until subscribed
@@ -209,7 +209,7 @@ each_is_needed() {
 		assert_free
 	done
 	as nf-run -n --min-hold 1h "$lock" -- true
-	try acquire -n "$lock"
+	try acquire -t 30s -n "$lock"
 	assert_status 75
 }
 subscribed() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }

@@ -164,7 +164,7 @@ open_files() {
 	kill -STOP "$front" "$keeper"
 	wait_until is_stopped "$keeper"
 	$R DEL "netflock:{$lock}"
-	try acquire "$lock" # -n would wait for the stopped keeper
+	try acquire -t 30s "$lock" # -n would wait for the stopped keeper
 	assert_status 0
 	kill -CONT "$keeper" "$front"
 	finish
@@ -384,7 +384,7 @@ subprocess.call([os.environ["TOOLS"] + "/beat", "-t", os.environ["S"] + ".beat"]
 	assert_status 0
 	assert_free
 	# Another one has it by then, under the same name even.
-	TOKEN2=$(netflock acquire --token "$TOKEN" "$lock")
+	TOKEN2=$(netflock acquire -t 30s --token "$TOKEN" "$lock")
 	wait_until none_of_ours
 	process_gone "$PID" && fail "the script was ended"
 	try held "$lock" "$TOKEN2"
@@ -672,7 +672,7 @@ is_not_held() { ! is_held; }
 	assert_status 75
 	assert_said_only busy-with rival=@kept-for 'time~59m.*'
 	netflock reset -q "$lock"
-	TOKEN=$(netflock acquire --min-hold 1h "$lock")
+	TOKEN=$(netflock acquire -t 30s --min-hold 1h "$lock")
 	try release "$lock" "$TOKEN"
 	assert_status 0
 	try -n "$lock" -- true
@@ -701,11 +701,11 @@ is_not_held() { ! is_held; }
 @test "a token that cannot be written is worth nothing: 71, and the lock is given back" {
 	local pid
 	for pid in '' "--pid $$"; do
-		run --separate-stderr sh -c '"$NETFLOCK" acquire '"$pid"' "$lock" >/dev/full' 3>&- 4>&-
+		run --separate-stderr sh -c '"$NETFLOCK" acquire -t 30s '"$pid"' "$lock" >/dev/full' 3>&- 4>&-
 		assert_status 71
 		assert_said_only token-unwritten why="No space left on device"
 		wait_until assert_free
-		run --separate-stderr sh -c '"$NETFLOCK" acquire '"$pid"' "$lock" >&-' 3>&- 4>&-
+		run --separate-stderr sh -c '"$NETFLOCK" acquire -t 30s '"$pid"' "$lock" >&-' 3>&- 4>&-
 		assert_status 71
 		wait_until assert_free
 	done
@@ -719,7 +719,7 @@ is_not_held() { ! is_held; }
 		# A shell goes on if its child does not die of the signal.  The pipe is full: the token waits in front of it.
 		exec 7<>"$BATS_TEST_TMPDIR/pipe"
 		head -c 65536 /dev/zero >&7
-		background env --default-signal=INT sh -c 'exec "$NETFLOCK" acquire '"$pid"' "$0" >&7' "$lock"
+		background env --default-signal=INT sh -c 'exec "$NETFLOCK" acquire -t 30s '"$pid"' "$0" >&7' "$lock"
 		wait_until held
 		kill -INT "$PID"
 		head -c 65536 <&7 >"$BATS_TEST_TMPDIR/zeros"
@@ -846,11 +846,11 @@ is_not_held() { ! is_held; }
 
 @test "busy: 75 and nothing on stdout; -w waits, in the queue" {
 	hold "$lock"
-	try acquire -n "$lock"
+	try acquire -t 30s -n "$lock"
 	assert_status 75
 	assert_output ""
 	assert_said_only busy-for-script
-	try acquire -n -E 9 -q "$lock"
+	try acquire -t 30s -n -E 9 -q "$lock"
 	assert_status 9
 	assert_silent
 	background netflock acquire -w 20s --pid $$ "$lock"
@@ -865,14 +865,14 @@ is_not_held() { ! is_held; }
 
 @test "--fence: a number that grows, behind the token or from held" {
 	local first second
-	try acquire --fence "$lock"
+	try acquire -t 30s --fence "$lock"
 	assert_matches "$output" '^[0-9a-f]{32} [0-9]+$'
 	TOKEN=${output% *} first=${output#* }
 	try held --fence "$lock" "$TOKEN"
 	assert_status 0
 	assert_output "$first"
 	netflock release "$lock" "$TOKEN"
-	try acquire --fence "$lock"
+	try acquire -t 30s --fence "$lock"
 	second=${output#* }
 	[ "$second" -gt "$first" ] || fail "$first $second"
 	try held --fence "$lock" "$TOKEN"
@@ -886,9 +886,9 @@ is_not_held() { ! is_held; }
 	terms 1500
 	try acquire -t "${TTL}ms" --token job.1 "$lock"
 	assert_output job.1
-	try acquire -n --token job.1 "$lock"
+	try acquire -t 30s -n --token job.1 "$lock"
 	assert_status 75
-	background netflock acquire --token job.1 "$lock"
+	background netflock acquire -t 30s --token job.1 "$lock"
 	wait_for_waiters 1
 	finish # after the lease of the first
 	assert_status 0
@@ -960,13 +960,13 @@ is_not_held() { ! is_held; }
 
 @test "--shared, --slots, --with: each holder by its token; of several names one is enough" {
 	local a b
-	a=$(netflock acquire -s "$lock")
-	b=$(netflock acquire -n -s --with "$lock.2" "$lock")
-	try acquire -n "$lock"
+	a=$(netflock acquire -t 30s -s "$lock")
+	b=$(netflock acquire -t 30s -n -s --with "$lock.2" "$lock")
+	try acquire -t 30s -n "$lock"
 	assert_status 75
 	try renew --ttl 1h "$lock.2" "$b"
 	assert_status 0
-	try acquire -n "$lock.2"
+	try acquire -t 30s -n "$lock.2"
 	assert_status 75
 	try release "$lock" "$a"
 	assert_status 0
@@ -978,9 +978,9 @@ is_not_held() { ! is_held; }
 	assert_status 0
 	assert_free
 	assert_free "$lock.2"
-	a=$(netflock acquire --slots 2 "$lock")
-	b=$(netflock acquire --slots 2 "$lock")
-	try acquire -n --slots 2 "$lock"
+	a=$(netflock acquire -t 30s --slots 2 "$lock")
+	b=$(netflock acquire -t 30s --slots 2 "$lock")
+	try acquire -t 30s -n --slots 2 "$lock"
 	assert_status 75
 	netflock release "$lock" "$a"
 	netflock release "$lock" "$b"
@@ -1013,7 +1013,7 @@ is_not_held() { ! is_held; }
 	done
 	"$NETFLOCK" status -q "$lock"
 	release_holder
-	TOKEN=$(netflock acquire "$lock")
+	TOKEN=$(netflock acquire -t 30s "$lock")
 	netflock reset -q "$lock"
 	for word in held renew; do
 		try $word "$lock" "$TOKEN"
@@ -1053,10 +1053,10 @@ is_not_held() { ! is_held; }
 }
 
 @test "nested: a script under its own lock would wait for itself; with its token in NETFLOCK_CHAIN so would what it starts" {
-	try "$lock" -- "$NETFLOCK" acquire "$lock"
+	try "$lock" -- "$NETFLOCK" acquire -t 30s "$lock"
 	assert_status 64
 	assert_said itself-script
-	TOKEN=$(netflock acquire "$lock")
+	TOKEN=$(netflock acquire -t 30s "$lock")
 	NETFLOCK_CHAIN=$TOKEN try "$lock" -- true
 	assert_status 64
 	NETFLOCK_CHAIN=$TOKEN try held "$lock" another
@@ -1067,7 +1067,7 @@ is_not_held() { ! is_held; }
 }
 
 @test "nested: with NETFLOCK_CHAIN it is busy, not waiting for itself, where a stranger may leave first" {
-	TOKEN=$(netflock acquire --slots 2 "$lock")
+	TOKEN=$(netflock acquire -t 30s --slots 2 "$lock")
 	hold "$lock" --slots 2
 	NETFLOCK_CHAIN=$TOKEN try -n --slots 2 "$lock" -- true
 	assert_status 75

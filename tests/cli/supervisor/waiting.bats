@@ -147,7 +147,7 @@ wait_on_terminal() {
 
 @test "an acquire on a terminal says what it waits for, also under timeout" {
 	netflock --min-hold 1h "$lock" true
-	pty 'expect:waiting: kept by --min-hold' -- bash -c 'timeout 100 "$@"; exit' - "$NETFLOCK" acquire -w "$(lasting 2000)ms" "$lock"
+	pty 'expect:waiting: kept by --min-hold' -- bash -c 'timeout 100 "$@"; exit' - "$NETFLOCK" acquire -t 30s -w "$(lasting 2000)ms" "$lock"
 	assert_status 75
 }
 
@@ -303,7 +303,7 @@ said_twice() { [ "$(grep -c 'waiting: ' "$ERR")" = 2 ]; }
 	assert_said_only busy
 	try -w "$(lasting 100)ms" "$lock" -- true
 	assert_said_only gave-up
-	try acquire -n "$lock"
+	try acquire -t 30s -n "$lock"
 	assert_status 75
 	refute_said busy
 	release_holder

@@ -151,7 +151,7 @@ TEST(only_a_script_without_a_pid_has_a_lease_that_nobody_renews)
 {
 	struct job_spec job;
 
-	parse("netflock acquire job");
+	parse("netflock acquire -t30 job");
 	job = options_job_of_script(o);
 	assert_true(job.lock.handback);
 	assert_false(job.lock.renewed || job.lock.default_ttl);

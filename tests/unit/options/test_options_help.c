@@ -233,7 +233,7 @@ static const struct call pages[] = {
 		      "Exit status: 0 1 64 69 70 71 75 77 78 | "
 		      "Example: netflock | man netflock-status" },
 	{ .line = "help acquire",
-	    .result = "Usage: | Acquire With stopped until | " SHOWN_REQUEST
+	    .result = "Usage: | Acquire Give and for | " SHOWN_REQUEST
 		SHOWN_STOP
 		      "Keeping the lock for a script: --pid | Fence number: "
 		      "--fence | Which holder: --token " SHOWN_CLIENT
@@ -547,7 +547,7 @@ TEST(slips_abbreviations_and_the_words_of_other_programs_lead_to_a_subcommand)
 			"break clear free remove rm delete del revoke res",
 		    .meant = "reset" },
 		{ .words = "reset_all resetall", .meant = "reset-all" },
-		{ .words = "lock", .meant = "acquire" },
+		{ .words = "lock", .meant = "acquire --ttl DUR" },
 		{ .words = "pause disable", .meant = "--pause DUR" },
 		{ .words = "resume unpause enable", .meant = "--resume" },
 		{ .words = "extend refresh", .meant = "renew" },

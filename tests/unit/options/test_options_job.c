@@ -336,17 +336,18 @@ TEST(a_script_outlives_the_call_only_with_a_pid)
 		{ .line = "acquire --pid=1 --on-lost=warn -t30 a",
 		    .result = "renewed=1 warn_only=1 pid=1 outlives_call=1" },
 		{ .config = "conflict-exit-code = 0",
-		    .line = "acquire a",
+		    .line = "acquire -t30 a",
 		    .result = "skip_status=0" },
 		{ .config = "conflict-exit-code = 3",
-		    .line = "acquire a",
+		    .line = "acquire -t30 a",
 		    .result = "conflict_status=3 skip_status=3" },
 		{ .config = "max-runtime = 1\nfallback = /b\nonce-per = 1h",
-		    .line = "acquire a" },
+		    .line = "acquire -t30 a" },
 	};
 
-	compare_with("acquire a", "argv=0 renewed=0 handback=1 default_ttl=0 "
-				  "summary_ms=-1 foreground=0");
+	compare_with("acquire -t30 a",
+	    "argv=0 renewed=0 handback=1 default_ttl=0 "
+	    "summary_ms=-1 foreground=0");
 	CHECK_CALLS(calls, describe_job);
 }
 

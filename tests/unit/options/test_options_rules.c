@@ -374,6 +374,10 @@ TEST(the_lease_must_leave_time_for_replicas_and_requests)
 	CHECK_CALLS(calls, NULL);
 }
 
+#define NO_DURATION                                                            \
+	"'acquire' needs to know how long to hold the lock: add --pid $$ for " \
+	"as long as the script runs, or --ttl DUR for a fixed time"
+
 TEST(a_script_is_refused_what_would_leave_it_unprotected)
 {
 	static const struct call calls[] = {
@@ -390,19 +394,34 @@ TEST(a_script_is_refused_what_would_leave_it_unprotected)
 		    .status = 64,
 		    .said = "--on-lost" UNKEPT },
 		{ .config = "signal = INT\nconflict-exit-code = 0",
-		    .line = "acquire a" },
+		    .line = "acquire -t30 a" },
 		{ .line = "acquire -E0 a",
 		    .status = 64,
 		    .said = "--conflict-exit-code 0 would tell the script that "
 			    "it has the lock when it has not" },
-		{ .line = "acquire -E1 a" },
+		{ .line = "acquire -t30 -E1 a" },
 		{ .line = "acquire --protocol=portalocker a",
 		    .status = 64,
 		    .said = "acquire needs --pid with --protocol portalocker: "
 			    "such a lock lasts only while a process holds it" },
 		{ .line = "acquire --protocol=portalocker --pid=2147483647 -k1 "
 			  "a" },
-		{ .line = "acquire --protocol=redis-py a" },
+		{ .line = "acquire -t30 --protocol=redis-py a" },
+		{ .line = "acquire a", .status = 64, .said = NO_DURATION },
+		{ .line = "NETFLOCK_URL= acquire -q --min-hold=1h a",
+		    .status = 64,
+		    .said = NO_DURATION },
+		{ .config = "ttl = 1h",
+		    .line = "acquire a",
+		    .status = 64,
+		    .said = NO_DURATION },
+		{ .config = "ttl = none\nprotocol = redis-py",
+		    .line = "acquire --protocol=netflock a",
+		    .status = 64,
+		    .said = NO_DURATION },
+		{ .config = "ttl = none",
+		    .line = "acquire --protocol=redis-py a" },
+		{ .line = "acquire --ttl=none --protocol=redis-py a" },
 		{ .line = "acquire --pid=1 a",
 		    .status = 64,
 		    .said =
@@ -637,7 +656,7 @@ TEST(each_form_takes_its_own_operands)
 		{ .line = "reset a b --token=t", .result = "[a] [b] token=t" },
 		{ .line = "history a", .result = "[a]" },
 		{ .line = "doctor a", .result = "[a]" },
-		{ .line = "acquire a -n", .result = "name=a [a]" },
+		{ .line = "acquire a -n -t30", .result = "name=a [a]" },
 		{ .line = "--crontab=f a --loop", .result = "name=a [a]" },
 		{ .line = "held a t", .result = "name=a [a] token=t" },
 		{ .line = "release -- -a -t",
@@ -823,7 +842,7 @@ TEST(only_a_relative_path_of_an_existing_file_is_warned_of)
 {
 	static const struct call calls[] = {
 		{ .line = "./file c", .said = "./file" RELATIVE },
-		{ .line = "acquire ./file", .said = "./file" RELATIVE },
+		{ .line = "acquire -t30 ./file", .said = "./file" RELATIVE },
 		{ .line = "-q ./file c" },
 		{ .line = "file c" },
 		{ .line = "~/file c" },

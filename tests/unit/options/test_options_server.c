@@ -368,7 +368,7 @@ TEST(the_servers_of_a_quorum_share_a_password_that_a_pipe_gives_once)
 TEST(paths_become_absolute_for_a_keeper_in_the_background)
 {
 	static const struct call calls[] = {
-		{ .line = PATHS " acquire a",
+		{ .line = PATHS " acquire -t30 a",
 		    .result = "[h:6379] file=pw:one capath=d cert=c key=/k" },
 		{ .line = PATHS " acquire --pid=2147483647 a",
 		    .result = ANCHORED },

@@ -75,6 +75,7 @@ preflight_record_failure(
 		return;
 	job->keeps_definition |=
 	    job->command.path == NULL && options_hint_lacks_name(typed);
+	job->aliases.count = 0; /* a cluster would refuse them */
 	if (job_make_lock(job, NULL) == -1)
 		return;
 	job->lock->interrupt_fd = job->signals.fd;

@@ -385,6 +385,23 @@ drop_detached(struct job *job, struct failure *f)
 	return job->waiting_chain != NULL && job_make_lock(job, f) == 0;
 }
 
+/*
+ * rules.md: an alias.  Returns whether to ask again without the aliases,
+ * because a cluster or an ACL has refused the request with F.  They are kept
+ * once the server has ANSWERED, since the call may be waiting for one of them.
+ */
+static bool
+drop_aliases(struct job *job, bool answered, struct failure *f)
+{
+	bool refused = f->status == STATUS_CONFIG || f->status == STATUS_REFUSED;
+
+	if (answered || !refused ||
+	    job->lock->want.with_count == job->spec->lock.with_count)
+		return false;
+	job->aliases.count = 0;
+	return job_make_lock(job, f) == 0;
+}
+
 /* A signal that does not end us only interrupts: then we ask again. */
 static enum result
 pursue(struct job *job, const struct job_budget *budget, struct failure *f)
@@ -433,7 +450,7 @@ pursue(struct job *job, const struct job_budget *budget, struct failure *f)
 		}
 	} while (result == RESULT_INTERRUPTED
 	    ? job->ended_by == 0 && lock_start_over(lock, f) == 0
-	    : drop_detached(job, f));
+	    : drop_detached(job, f) || drop_aliases(job, talk.answered, f));
 	outage_end(&talk.wait);
 	job->waited_ms = (deadline_now() - job->began) / DEADLINE_MS;
 	return result;

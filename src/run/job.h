@@ -19,6 +19,7 @@
 #include "base/message.h"
 #include "base/owner.h"
 #include "lock/lock.h"
+#include "run/aliases.h"
 #include "run/fdlock.h"
 #include "run/job_spec.h"
 #include "run/supervise/plan.h"
@@ -41,6 +42,7 @@ struct job {
 	const struct job_spec *spec;
 	const struct connection *server; /* the spec's server or fallback */
 	struct job_budget budget;
+	struct aliases aliases;	/* of its names; a count of 0 omits them */
 	struct lock *lock;	/* the front's, then the keeper's */
 	struct workload work;	/* what runs under it */
 	struct owner owner;	/* who we are, for those who wait */

@@ -26,6 +26,19 @@ slots_served() { [ "$($R GET x)" = "" ]; }
 	assert_free "$lock.a"
 }
 
+@test "a path with a link is locked under NAME alone, silently, and its failed start is recorded" {
+	ln -s /dev "$BATS_TEST_TMPDIR/link"
+	local path=$BATS_TEST_TMPDIR/link/sync
+	hold /dev/sync
+	try -n "$path" "$NETFLOCK" status -q "$path"
+	assert_status 0
+	assert_silent
+	release_holder
+	run -127 netflock "$path" ./absent
+	try history --failed "$path"
+	assert_output_line '.* 127 +./absent'
+}
+
 @test "status finds the lock of another protocol, although the keys that it reads are in different slots" {
 	$R SET "lock:$lock" 0cc175b9c0f1b6a831c399e269772661
 	by_hand status --io-timeout 1m "$lock"

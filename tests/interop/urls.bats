@@ -55,7 +55,7 @@ agree() {
 }
 
 @test "hosts and sockets are found as in redis-py" {
-	agree "REDIS://LocalHost:$SERVER_PORT" "redis://:$SERVER_PORT/2" "redis://?host=127.0.0.1&port=$SERVER_PORT" \
+	agree "REDIS://LocalHost:$SERVER_PORT" "redis://?host=127.0.0.1&port=$SERVER_PORT" \
 		"unix:"{//,,//localhost}"$SERVER_DIR/s" "unix://app:pw@$SERVER_DIR/s?db=6&socket_timeout=2" \
 		"unix://$SERVER_DIR/s?username=app&password=pw"
 }

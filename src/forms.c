@@ -188,8 +188,8 @@ const struct options_form forms[] = {
 	    .help = { .synopsis = "acquire [OPTION]... NAME",
 		.brief = "Acquire a lock for a script, and print its token.",
 		.more =
-		    "Give --pid or --ttl.  With --pid the lock is renewed while "
-		    "that process lives,\n"
+		    "Give --pid or --ttl.  With --pid the lock is renewed "
+		    "while that process lives,\n"
 		    "and that process is stopped if the lock is lost.  With "
 		    "--ttl alone it is held\n"
 		    "for that long: it is not renewed, unless you run "

@@ -36,7 +36,7 @@ static const struct {
 	{ STATUS_REFUSED, OPTION_URL,
 	    "the password, a permission or a certificate was refused" },
 	{ STATUS_CONFIG, OPTION_URL,
-	    "the URL is missing, the settings are wrong, or a key is not a lock" },
+	    "the URL is missing, a setting is wrong, or a key is not a lock" },
 	{ STATUS_TIMEOUT, OPTION_MAX_RUNTIME,
 	    "COMMAND was stopped by --max-runtime" },
 	{ STATUS_NOEXEC, OPTION_MAX_RUNTIME, "COMMAND cannot be executed" },

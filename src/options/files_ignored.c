@@ -62,8 +62,8 @@ options_ignored_note(
 
 	dst[0] = '\0';
 	if (url != NULL)
-		snprintf(dst, size, "%.200s:%u names another server",
-		    url->file, url->line);
+		snprintf(dst, size, "%.200s:%u names another server", url->file,
+		    url->line);
 	else if (lost != NULL)
 		snprintf(dst, size,
 		    "%.200s:%u is ignored with the url of that file",

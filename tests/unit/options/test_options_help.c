@@ -233,12 +233,12 @@ static const struct call pages[] = {
 		      "Exit status: 0 1 64 69 70 71 75 77 78 | "
 		      "Example: netflock | man netflock-status" },
 	{ .line = "help acquire",
-	    .result = "Usage: | Acquire Give and for | " SHOWN_REQUEST
-		SHOWN_STOP
-		      "Keeping the lock for a script: --pid | Fence number: "
-		      "--fence | Which holder: --token " SHOWN_CLIENT
-		      "Exit status: 0 64 69 70 71 75 76 77 78 | Example: "
-		      "token | man netflock-scripts" },
+	    .result =
+		"Usage: | Acquire Give and for | " SHOWN_REQUEST SHOWN_STOP
+		"Keeping the lock for a script: --pid | Fence number: "
+		"--fence | Which holder: --token " SHOWN_CLIENT
+		"Exit status: 0 64 69 70 71 75 76 77 78 | Example: "
+		"token | man netflock-scripts" },
 	{ .line = "help renew",
 	    .result = "Usage: | Extend | The -t --wait-replicas | "
 		      "Extending the lease: --add " SHOWN_CLIENT
@@ -413,7 +413,7 @@ static const struct {
 		"\n   76  the lock was lost, or may have been lost"
 		"\n   77  the password, a permission or a certificate was "
 		"refused"
-		"\n   78  the URL is missing, the settings are wrong, or a key "
+		"\n   78  the URL is missing, a setting is wrong, or a key "
 		"is not a lock"
 		"\n  124  COMMAND was stopped by --max-runtime"
 		"\n  126  COMMAND cannot be executed"

@@ -2,6 +2,7 @@
 #include "cmd/hints/guess.h"
 
 #include <string.h>
+#include <unistd.h>
 
 #include "base/error/failure.h"
 #include "base/message.h"
@@ -25,12 +26,15 @@ is_other_lock(const struct job *job, const char *name)
 	       cmd_name_fits(job->server->backend, name);
 }
 
-/* A scheduled call, or one that a job makes, was not typed just now. */
+/*
+ * A scheduled call, or one that a job makes, was not typed just now.  The
+ * standard output does not count, because people type "logs NAME | tail".
+ */
 static bool
 is_typed_by_hand(const struct job_spec *spec)
 {
 	return spec->lock.schedule == NULL && spec->caller.chain[0] == '\0' &&
-	       options_hint_on_terminal();
+	       isatty(STDERR_FILENO);
 }
 
 /* The call that does MEANT for the command of TYPED, taken as a name. */

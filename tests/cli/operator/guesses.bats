@@ -42,6 +42,12 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 	done
 }
 
+@test "on a terminal, a guess is refused although its output goes into a pipe" {
+	NETFLOCK=bash by_hand -o pipefail -c '"$0" logs "$1" | tail' "$NETFLOCK" "$lock"
+	assert_status 64
+	assert_said_only guessed-by-hand lock=logs
+}
+
 @test "on a terminal, a guess is refused without a server, and without such a program" {
 	NETFLOCK_URL=unix://$BATS_TEST_TMPDIR/none by_hand --if-unreachable run unlock "$lock"
 	assert_status 64

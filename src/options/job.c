@@ -173,7 +173,6 @@ options_job_of_script(const struct options *o)
 
 	spec.lock.handback = true;
 	spec.lock.renewed = spec.outlives_call = spec.program.pid > 0;
-	spec.lock.default_ttl &= spec.lock.renewed;
 	return spec;
 }
 

@@ -180,7 +180,6 @@ static int
 check_choice(struct options *o)
 {
 	const struct options_value *other = options_server_conflict(o);
-	char ours[160], theirs[160];
 
 	/* --show-config connects nowhere, and helps to correct the settings. */
 	if (options_flag(o, OPTION_SHOW_CONFIG))
@@ -194,12 +193,9 @@ check_choice(struct options *o)
 	if (other == NULL)
 		return 0;
 	return failure_set(&o->failure, STATUS_CONFIG,
-	    "$REDIS_URL (%s) and url in %.200s:%u (%s) name different servers: "
-	    "set NETFLOCK_URL to the one that keeps the locks, or unset "
-	    "REDIS_URL",
-	    options_urls_mask(ours, sizeof(ours), o->url, true), other->file,
-	    other->line,
-	    options_urls_mask(theirs, sizeof(theirs), other->text, true));
+	    "$REDIS_URL and url in %.200s:%u name different servers: set "
+	    "NETFLOCK_URL to the one that keeps the locks, or unset REDIS_URL",
+	    other->file, other->line);
 }
 
 /* Complete the COUNT servers in effect from the files that name them too. */

@@ -75,7 +75,7 @@ all_refuse() {
 	needs_namespaces
 	echo "url = $server" >conf
 	export REDIS_URL="$server?db=1&password=secret"
-	all_refuse url-conflict variable="$server?db=1&password=***" place=conf:1 url="$server"
+	all_refuse url-conflict place=conf:1
 	try doctor --show-config
 	assert_status 0
 	assert_output_line 'url .* environment REDIS_URL \(conf:1 names another server\)'

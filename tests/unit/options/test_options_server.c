@@ -34,9 +34,9 @@
 #define LOGIN "user = app\npassword-file = ~/pw"
 #define CLIENT "cert = ~/pw\nkey = ~/pw2"
 #define OWN_FILE "; remove it, or give this job a file of its own (--config)"
-#define CONFLICTS                                                           \
-	") name different servers: set NETFLOCK_URL to the one that keeps " \
-	"the locks, or unset REDIS_URL"
+#define CONFLICTS                                                   \
+	"$REDIS_URL and url in conf:1 name different servers: set " \
+	"NETFLOCK_URL to the one that keeps the locks, or unset REDIS_URL"
 
 static void
 add_string(struct text *out, const char *name, const char *value)
@@ -148,23 +148,19 @@ TEST(redis_url_must_name_the_servers_of_the_file_unless_the_choice_is_explicit)
 		{ .config = "url = redis://u:x@a",
 		    .line = "REDIS_URL=redis://y@b -q a c",
 		    .status = 78,
-		    .said = "$REDIS_URL (redis://***@b) and url in conf:1 "
-			    "(redis://u:***@a" CONFLICTS NOT_RUN },
+		    .said = CONFLICTS NOT_RUN },
 		{ .config = "url = redis://a",
 		    .line = "REDIS_URL=redis://a/1 doctor",
 		    .status = 78,
-		    .said = "$REDIS_URL (redis://a/1) and url in conf:1 "
-			    "(redis://a" CONFLICTS },
+		    .said = CONFLICTS },
 		{ .config = "url = /a /b /c",
 		    .line = "REDIS_URL=/a status",
 		    .status = 78,
-		    .said = "$REDIS_URL (/a) and url in conf:1 (/a /b "
-			    "/c" CONFLICTS },
+		    .said = CONFLICTS },
 		{ .config = "url = /a /b /c",
 		    .line = "'REDIS_URL=/a /b /d' status",
 		    .status = 78,
-		    .said = "$REDIS_URL (/a /b /d) and url in conf:1 (/a /b "
-			    "/c" CONFLICTS },
+		    .said = CONFLICTS },
 		{ .config = "url = /a /b /c",
 		    .line = "'REDIS_URL=/c /a /b' status" },
 		{ .config = "url = /a",

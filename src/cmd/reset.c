@@ -17,7 +17,8 @@ has_token(
     void *arg, const struct snapshot *lock, const struct snapshot_holder *h)
 {
 	(void)lock;
-	return cmd_equal(h->token, arg);
+	return cmd_equal(h->token, arg) ||
+	       (h->unproven && cmd_equal(h->id, arg));
 }
 
 struct reset {

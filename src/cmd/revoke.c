@@ -11,7 +11,9 @@
 #include "base/error/failure.h"
 #include "base/error/limits.h"
 #include "base/message.h"
+#include "base/text/quote.h"
 #include "base/text/seen.h"
+#include "lock/advice.h"
 #include "lock/token.h"
 #include "cmd/call/cmd.h"
 #include "cmd/print/print.h"
@@ -22,6 +24,7 @@
 #define RETIRE_WAIT_MS 60000
 #define WAITERS_AT_A_TIME 500
 #define KEPT_SIZE (LIMIT_SURVIVORS + 48)
+#define TOKEN_SHOWN 64 /* the rest of a suggested call needs room, too */
 #define FIRST_PAUSE (10 * DEADLINE_MS)
 #define LAST_PAUSE (500 * DEADLINE_MS)
 
@@ -162,6 +165,27 @@ remember(struct revoke *r, const struct operator_removal *done)
 	text_add(&r->losers, done->id, strlen(done->id) + 1);
 }
 
+/*
+ * rules.md: only a generated token.  The digest in H's id names a value that
+ * must not or cannot be printed.
+ */
+static enum result
+refuse_unproven(const struct revoke *r, const struct snapshot *lock,
+    const struct snapshot_holder *h, struct failure *f)
+{
+	char token[QUOTE_SIZE], words[QUOTE_SIZE + 16], call[ADVICE_SIZE];
+	bool is_shown = !h->data && h->token.len <= TOKEN_SHOWN;
+
+	snprintf(words, sizeof(words), "reset --token %s",
+	    is_shown ? quote_word(token, h->token.data, h->id.data)
+		     : h->id.data);
+	failure_set(f, STATUS_CONFIG,
+	    "not deleted: its value is not a generated token, and may be an "
+	    "application's data; if it is a lock, use '%s'",
+	    advice_command(call, r->query->server, words, lock->name));
+	return RESULT_BUSY;
+}
+
 static enum result
 take_from(struct revoke *r, const struct snapshot *lock,
     const struct snapshot_holder *h, struct failure *f)
@@ -179,13 +203,8 @@ take_from(struct revoke *r, const struct snapshot *lock,
 		.lease_ms = -1 };
 	enum result result;
 
-	/* Its token is known only if --token has named it. */
-	if (h->data && h->token.len == 0) {
-		failure_set(f, STATUS_CONFIG, "its key holds data, not a lock, "
-		    "and was not deleted (if the value is a token, name it "
-		    "with --token)");
-		return RESULT_BUSY;
-	}
+	if (h->unproven && r->query->token == NULL)
+		return refuse_unproven(r, lock, h, f);
 	if (r->terms.dry_run && !h->foreign) {
 		put_dry(&r->out, lock, h);
 		r->taken++;

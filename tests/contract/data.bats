@@ -1,16 +1,15 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Where a lock is a plain key, a mistyped name can be an application's data. netflock neither deletes nor prints it.
+# Where a lock is a plain key, a mistyped name can be an application's data. netflock deletes it only for --token.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $AS and $TERMS are lists of words
 load contract
+load ../cli/suggested
 
 # Every value has this number in it.
 MARKER=48151623
 
 data_values() {
-	VALUES=("$MARKER" "{\"pin\":$MARKER}")
-	# Older versions of python-redis-lock have binary ids.
-	[ "$BACKEND" = python-redis-lock ] || VALUES+=($'\x01\xff'"$MARKER")
+	VALUES=("$MARKER" "{\"pin\":$MARKER}" $'\x01\xff'"$MARKER")
 	# Every lock of python-redilock has an expiry.
 	[ "$BACKEND" != redilock ] || VALUES+=("web$MARKER")
 }
@@ -58,21 +57,59 @@ try_on_data() {
 	done
 }
 
-# assert_is_reset VALUE [OPTION OF SET]...
-assert_is_reset() {
-	each_server SET "$KEY" "$@"
-	try reset $AS "$lock"
-	assert_status 0
+# assert_needs_token: only the call that reset suggests deletes the key.
+assert_needs_token() {
+	local words
+	for words in "reset-all --force --match" "reset --now" "reset --token other" reset; do
+		try $words $AS "$lock"
+		assert_equal "$(ask EXISTS "$KEY")" 1 "keys after '$words'"
+	done
+	assert_status 78
+	assert_said_only not-generated
+	follow "use $CALL"
 	wait_until key_is_gone
 }
 
 # bats test_tags=key
-@test "reset still deletes any value with an expiry, and a token without one" {
+@test "any other value than a generated token is deleted only by the call that reset suggests" {
 	local value
-	data_values
-	for value in "${VALUES[@]}"; do assert_is_reset "$value" EX 600; done
-	if [ "$BACKEND" != redilock ]; then assert_is_reset web1; fi
-	if [ "$BACKEND" = python-redis-lock ]; then assert_is_reset $'\x01\xff\x80\x02abcdefghijk\xfe'; fi
+	for value in 4711 2030-03-01T03:15:00Z "it's" '$HOME `id`' 'a\b' "'\$" -x '' "$(printf %0100d 0)"; do
+		each_server SET "$KEY" "$value" EX 600
+		assert_needs_token
+	done
+	each_server SET "$KEY" 'Dear customer'
+	assert_needs_token
+	each_server SET "$KEY" 'Dear customer' EX 600
+	assert_needs_token
+	assert_matches "$ADVICE" '^netflock reset --token "Dear customer" '
+}
+
+# bats test_tags=key
+@test "that call does not reveal JSON, or a binary or long value, also if it expires" {
+	local value
+	for value in "'{\"pin\":$MARKER}'" "'$MARKER\\0\\255'" "string.rep('$MARKER', 9000)" "string.rep('\\0', 24)"; do
+		each_server EVAL "redis.call('SET', KEYS[1], $value, 'EX', 600)" 1 "$KEY"
+		try status $AS "$lock"
+		[[ $output != *$MARKER* ]] || fail "$output"
+		assert_needs_token
+		assert_matches "$ADVICE" '^netflock reset --token [0-9a-f]{40} '
+		[[ $output != *$MARKER* ]] || fail "$output"
+	done
+}
+
+# bats test_tags=key
+@test "reset deletes the tokens that the library generates, with or without an expiry" {
+	local value expiry values=(0123456789abcdef0123456789abcdef)
+	[ "$BACKEND" != redilock ] || values=("_LOCK:$lock:${values[0]}")
+	[ "$BACKEND" != python-redis-lock ] || values+=(Zk3vQ8mB1xTn5cWy7RaL0p+/ $'\x01\xff\x80\x02abcdefghijk\xfe')
+	for value in "${values[@]}"; do
+		for expiry in '' 'EX 600'; do
+			each_server SET "$KEY" "$value" $expiry
+			try reset $AS "$lock"
+			assert_status 0
+			wait_until key_is_gone
+		done
+	done
 }
 
 # bats test_tags=majority

@@ -88,7 +88,7 @@ acquire() {
 	if process_gone "$SCRIPT"; then fail "the script was stopped"; fi
 	acquire --pid "$SCRIPT" --token web1
 	assert_status 0
-	try reset $AS "$lock"
+	try reset $AS --token web1 "$lock"
 	assert_status 0
 	wait_until process_gone "$SCRIPT"
 	finish "$SCRIPT"
@@ -123,7 +123,7 @@ acquire() {
 		assert_status 0
 		finish
 		assert_equal "$status $(<"$OUT")" "0 web1"
-		if [ $cause = reset ]; then netflock reset $AS "$lock"; else vanish; fi
+		if [ $cause = reset ]; then netflock reset $AS --token web1 "$lock"; else vanish; fi
 		wait_until process_gone "$SCRIPT"
 		finish "$SCRIPT"
 		assert_status 143

@@ -12,7 +12,7 @@ load peers
 # like: test_upgrade
 @test "python-redis-lock: a lock whose value is no text is a lock, too" {
 	like python-redis-lock
-	printf '\xd6{\xc93\xe9\xbd,\xdb\xb6' | $R -x SET "$KEY"
+	printf '\xd6{\xc93\xe9\xbd,\xdb\xb6\xa8<\x8ax\xd1<\xb9' | $R -x SET "$KEY"
 	try $AS -n "$lock" -- true
 	assert_status 75
 	try status $AS "$lock"

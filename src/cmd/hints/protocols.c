@@ -32,7 +32,8 @@ read_key_lock(const char *key, struct snapshot_text value)
 	else if (strncmp(key, kind->key, strlen(kind->key)) != 0)
 		kind = &key_kind_redis_py;
 	snprintf(lock.name, sizeof(lock.name), "%s", key + strlen(kind->key));
-	if (!kind->always_expires && key_kind_is_data(kind, lock.name, &value))
+	if (key_is_native(key) ||
+	    key_kind_is_data(kind, lock.name, &value, false))
 		return lock;
 	for (size_t i = 0; lock_backends[i] != NULL; i++)
 		if (lock_backends[i]->kind == kind)

@@ -157,15 +157,13 @@ put_program(struct text *out, const struct snapshot_holder *h)
 		text_put(out, "held as long as it is connected\n");
 		put_line(out, "command", h->owner.command);
 	} else if (h->data) {
-		text_put(out, "it has no expiry, and its value is not a "
-		    "token\n");
+		text_put(out, "its value is not a token\n");
 	} else if (h->lease_ms >= 0) {
 		PRINT(out, "lease ends in ", AS_DURATION(h->lease_ms), "\n");
 	} else {
 		text_put(out, "it never expires: if its program is gone, reset "
 		    "it\n");
 	}
-	put_line(out, "note", h->note);
 }
 
 static bool

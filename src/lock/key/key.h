@@ -22,12 +22,8 @@ struct key_kind {
 	const char *signal; /* that of a list which waiters BLPOP, or NULL */
 	const char *token;  /* that of "NAME:DIGITS" in a generated token; NULL:
 			       the token is the digits alone */
-	/*
-	 * Whether the library generates such a value for the lock NAME.  NULL:
-	 * the prefix of the key shows that it is a lock.
-	 */
+	/* Whether the library or netflock generates this for the lock NAME. */
 	bool (*is_token)(const char *name, const struct snapshot_text *value);
-	bool binary_tokens;  /* the library has generated such tokens */
 	bool always_expires; /* so a key without an expiry is no lock */
 	bool needs_match; /* any key may be a lock: a search needs a pattern */
 	int64_t poll_ms;  /* how often to ask without notifications */
@@ -38,12 +34,17 @@ extern const struct key_kind key_kind_redis_py, key_kind_redilock,
     key_kind_python_redis_lock;
 
 /*
- * Whether the key of the lock NAME, which has no expiry, plainly holds data: a
- * number, JSON, binary, or a text that is empty or longer than any token.  A
- * NUL follows the bytes of VALUE.
+ * Whether the VALUE of the lock NAME looks like data, and so is never printed:
+ * JSON, binary, empty, longer than any token, or a number unless it EXPIRES.  A
+ * NUL follows its bytes.
  */
 bool key_kind_is_data(const struct key_kind *kind, const char *name,
-    const struct snapshot_text *value);
+    const struct snapshot_text *value, bool expires);
+/*
+ * Whether the protocol netflock has such a KEY.  Under another --prefix, this
+ * finds only the keys whose values could pass for tokens.
+ */
+bool key_is_native(const char *key);
 
 extern const struct lock_operator key_operator, key_quorum_operator;
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "base/text/span.h"
 #include "base/text/utf8.h"
 #include "lock/key/key.h"
 
 #define REDILOCK_TOKEN "_LOCK:"
-#define BLANKS " \t\r\n"
+#define NATIVE_KEY "netflock:{"
 
 /* redis-py's class Lock: the key is the name, and a token is 32 hex digits. */
 static bool
@@ -43,12 +43,6 @@ const struct key_kind key_kind_redilock = { .key = "",
 	    "python-redilock cannot unlock a name with a colon: "
 	    "Python programs keep this lock until its lease ends" };
 
-/* python-redis-lock.  Its older versions do not encode their random id. */
-const struct key_kind key_kind_python_redis_lock = { .key = "lock:",
-	.signal = "lock-signal:",
-	.binary_tokens = true,
-	.poll_ms = 100 };
-
 static bool
 is_binary(const struct snapshot_text *value)
 {
@@ -63,41 +57,42 @@ is_binary(const struct snapshot_text *value)
 	return false;
 }
 
-/* strtod() alone would accept hexadecimal, "inf" and "nan" too. */
+/* python-redis-lock: 18 bytes in base64, or in older versions 16 raw ones. */
 static bool
-is_number(const char *text)
+is_python_redis_lock_token(const char *name, const struct snapshot_text *value)
 {
-	char *end;
+	struct span text = { value->data, value->len };
+	bool is_base64 = span_only(text, "+/") && !is_binary(value);
 
-	(void)strtod(text, &end);
-	return end != text && end[strspn(end, BLANKS)] == '\0' &&
-	       text[strspn(text, BLANKS "+-.0123456789eE")] == '\0';
+	return (text.len == 24 && is_base64) ||
+	       (text.len == 16 && is_binary(value)) ||
+	       is_redis_py_token(name, value);
 }
 
-/* Only the outermost characters count: "{app}web1" is a token. */
-static bool
-is_json(const char *text)
-{
-	const char *first = text + strspn(text, BLANKS);
-	const char *last = first + strlen(first);
-
-	while (last > first && strchr(BLANKS, *last) != NULL)
-		last--;
-	return (*first == '{' && *last == '}') ||
-	       (*first == '[' && *last == ']') ||
-	       (*first == '"' && *last == '"') || strcmp(text, "true") == 0 ||
-	       strcmp(text, "false") == 0 || strcmp(text, "null") == 0;
-}
+const struct key_kind key_kind_python_redis_lock = { .key = "lock:",
+	.signal = "lock-signal:",
+	.is_token = is_python_redis_lock_token,
+	.poll_ms = 100 };
 
 bool
 key_kind_is_data(const struct key_kind *kind, const char *name,
-    const struct snapshot_text *value)
+    const struct snapshot_text *value, bool expires)
 {
-	if (kind->always_expires || value->len == 0 || value->len >= TOKEN_ROOM)
-		return true;
-	if (kind->is_token != NULL && kind->is_token(name, value))
+	const char *text = value->data;
+	bool is_number = text[strspn(text, "+-.0123456789")] == '\0';
+	bool is_json = text[0] == '[' || strchr(text, '"') != NULL;
+
+	if (kind->is_token(name, value))
 		return false;
-	if (is_binary(value))
-		return !kind->binary_tokens;
-	return is_number(value->data) || is_json(value->data);
+	if (!expires && (is_number || kind->always_expires))
+		return true;
+	return is_json || is_binary(value) || value->len == 0 ||
+	       value->len >= TOKEN_ROOM;
+}
+
+bool
+key_is_native(const char *key)
+{
+	return strncmp(key, NATIVE_KEY, strlen(NATIVE_KEY)) == 0 ||
+	       strstr(key, "}:freed:") != NULL || strstr(key, "}:home") != NULL;
 }

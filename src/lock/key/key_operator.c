@@ -40,9 +40,8 @@ static bool
 is_generated(const struct key_kind *kind, const char *name,
     const struct key_reply *reply)
 {
-	return kind->is_token == NULL ||
-	       kind->is_token(
-		   name, &(struct snapshot_text){ reply->value, reply->len });
+	return kind->is_token(
+	    name, &(struct snapshot_text){ reply->value, reply->len });
 }
 
 static void
@@ -61,9 +60,7 @@ add_holder(const struct operator *a, const struct key_reply *reply,
 	h.lease_ms = reply->ttl_ms;
 	h.endless = reply->ttl_ms < 0;
 	h.data = reply->data;
-	if (!h.data && !is_generated(a->backend->kind, in->name, reply))
-		h.note = snapshot_string(in, "its program chose the token, or "
-					     "this key holds data, not a lock");
+	h.unproven = !is_generated(a->backend->kind, in->name, reply);
 	snapshot_add_holder(in, &h);
 }
 
@@ -165,6 +162,7 @@ visit(struct operator *a, struct operator_walk *walk, const struct reply *key,
 	struct key_reply reply;
 	struct snapshot lock;
 	enum result result;
+	bool generated;
 
 	if (strncmp(name, kind->key, prefix) != 0)
 		return RESULT_OK;
@@ -179,9 +177,12 @@ visit(struct operator *a, struct operator_walk *walk, const struct reply *key,
 	result = fetch(a, name, &reply, f);
 	if (result != RESULT_OK || reply.verdict == KEY_FREE)
 		return result;
+	generated = is_generated(kind, name, &reply);
+	if (!generated && key_is_native(reply_text(key)))
+		return RESULT_OK;
 	if (reply.verdict == KEY_WRONG_TYPE || reply.data) {
 		skip(walk, name, len, OPERATOR_SKIP_DATA);
-	} else if (!is_generated(kind, name, &reply)) {
+	} else if (!generated && prefix == 0) {
 		skip(walk, name, len, OPERATOR_SKIP_TOKEN);
 	} else if ((result = describe(a, name, &reply, &lock, f)) ==
 		   RESULT_OK) {

@@ -124,7 +124,7 @@ quorum_operator_call(struct operator* a, const struct key_request *request,
 		found = find_verdict(q, KEY_NO_EXPIRY, 1);
 	*reply =
 	    found != NULL ? *found : (struct key_reply){ .verdict = KEY_FREE };
-	/* A reset would delete this value on all servers. */
+	/* A value that is data on one server is printed for none. */
 	for (int i = 0; i < q->count && reply->verdict == KEY_TAKEN; i++)
 		reply->data |= q->all[i].vote == QUORUM_OTHER &&
 			       q->all[i].reply.data &&

@@ -158,22 +158,13 @@ is_tracked() { $R INFO clients | grep -q '^tracking_clients:1'; }
 	assert_status 64
 	[[ $stderr == *"(use 1 to 575 bytes)"* ]] || fail "$stderr"
 	printf 'SET %s "a\\x00b" EX 100\n' "$lock" | $R
-	try reset --protocol redis-py "$lock"
+	try reset --protocol redis-py --token "$(printf 'a\0b' | sha1sum | cut -c-40)" "$lock"
 	assert_status 0
 	assert_equal "$($R EXISTS "$lock")" 0
 	$R SET "lock:$lock" ""
 	try --protocol python-redis-lock -w 300ms "$lock" -- true
 	assert_status 75
 	assert_equal "$($R DEL "lock:$lock")" 1
-}
-
-@test "status doubts a key that may be no lock, but not in JSON, where no reason was given" {
-	$R SET "$lock" data
-	try status --protocol redis-py "$lock"
-	[[ $output == *"note "*"holds data, not a lock"* ]] || fail "$output"
-	try status --protocol redis-py --json "$lock"
-	[[ $output == *'"reason":null'* && $output != *"no lock"* ]] || fail "$output"
-	$R DEL "$lock"
 }
 
 @test "a reset frees these locks at once, and is not waited for" {

@@ -106,6 +106,35 @@ assert_leads_to() {
 		assert_said skipped-key lock=$name
 	done
 	try reset --protocol redis-py $name
-	assert_status 0
+	follow "use $CALL"
 	assert_equal "$($R EXISTS $name)" 0
+}
+
+@test "a search never offers netflock's own keys" {
+	local prefix protocol command key
+	for prefix in netflock lock; do
+		netflock --prefix $prefix --schedule '* * * * *' job true
+		netflock --prefix $prefix --pause 1h job
+	done
+	for protocol in redis-py redilock python-redis-lock; do
+		for command in 'status --names' 'reset-all --force'; do
+			try $command -v --protocol $protocol --match '*'
+			assert_status 0
+			[[ $output$stderr != *'{job}'* ]] || fail "$command with $protocol: $output$stderr"
+		done
+	done
+	for key in $($R KEYS '*:freed:*'); do
+		ask status "$key"
+		refute_said other-protocol
+	done
+}
+
+@test "status lists a lock of python-redis-lock whose program has chosen its id, and reset-all names its call" {
+	$R SET "lock:$lock" web1 EX 600
+	try status --protocol python-redis-lock --names
+	assert_output "$lock"
+	try reset-all --protocol python-redis-lock --force
+	assert_status 78
+	follow "use $CALL"
+	assert_equal "$($R EXISTS "lock:$lock")" 0
 }

@@ -99,7 +99,7 @@ static inline void
 snapshots_add_holder(struct snapshot *lock, struct snapshot_holder h)
 {
 	struct snapshot_text *texts[] = { &h.token, &h.id, &h.by, &h.why,
-		&h.note, &h.survivors, &h.names.list, NULL };
+		&h.survivors, &h.names.list, NULL };
 
 	for (size_t i = 0; texts[i] != NULL; i++)
 		snapshots_text(texts[i], "");

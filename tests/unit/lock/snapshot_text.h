@@ -40,7 +40,7 @@ put_holder(FILE *out, const struct snapshot_holder *h)
 		{ "endless", h->endless },
 		{ "partial", h->partial },
 		{ "data", h->data },
-		{ "note", h->note.len > 0 },
+		{ "unproven", h->unproven },
 	};
 
 	fputs("; holder", out);

@@ -796,7 +796,7 @@ TEST(a_waiter_for_young_servers_asks_for_their_votes_when_they_count)
 /* Operators */
 
 #define HOLDER(lease, flags) \
-	"holder token=a id=A " lease "limit=1 program " flags "note; "
+	"holder token=a id=A " lease "limit=1 program " flags "unproven; "
 #define S1 "s1 token=a lease=1000; "
 #define S2 "s2 token=a lease=2000; "
 #define DATA " problem=the key holds data"
@@ -829,8 +829,8 @@ TEST(status_shows_the_lease_of_a_majority_and_what_each_server_has)
 		    .text = HOLDER("lease=2000 ", "partial ") S1 S2
 		    "s3; s4; s5 problem=s5 is down" },
 		{ .votes = "12g",
-		    .text = "holder id=N lease=5 limit=1 program data; s1 "
-			    "lease=5" DATA "; s2" DATA "; s3" },
+		    .text = "holder id=N lease=5 limit=1 program data "
+			    "unproven; s1 lease=5" DATA "; s2" DATA "; s3" },
 		{ .votes = "gdd",
 		    .text = "69: 2 of 3 servers do not answer: s2 is down; s3 "
 			    "is down" },

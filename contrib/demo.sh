@@ -273,7 +273,7 @@ look_and_reset() {
 	compete db6 60 db7
 	show netflock status
 	run 0 status
-	grep -q "^backup  *held .*:$holder .*db6" stdout || fail "'netflock status' does not show the holder"
+	grep -q "^backup  *held .*:$holder .*job.sh" stdout || fail "'netflock status' does not show the holder"
 	show netflock reset backup
 	call 0 reset backup
 	indent stdout

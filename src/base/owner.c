@@ -7,12 +7,14 @@
 
 #include "base/text/json.h"
 #include "base/error/limits.h"
-#include "base/secrets/mask.h"
 #include "base/text/number.h"
+#include "base/text/programs.h"
+#include "base/text/text.h"
 #include "base/os/proc.h"
 
-/* Far more than is kept: only the '@' after it identifies a URL's password. */
-#define COMMAND_LINE_SIZE (2 * LIMIT_PASSWORD)
+/* So much of another process's command line is searched for programs. */
+#define COMMAND_LINE_SIZE 4096
+#define WORDS_MAX 32
 
 /* Copy TEXT to DST; what does not fit becomes "...".  SIZE is above 4. */
 static void
@@ -29,34 +31,21 @@ copy_short(char *dst, size_t size, const char *text)
 	snprintf(dst, size, "%.*s%s", (int)len, text, end);
 }
 
-/* The same without passwords.  TEXT and LEN are as for mask_secrets(). */
+/* UNKNOWN stands for a command line that has no name of a program. */
 static void
-copy_masked(char *dst, size_t size, const char *text, size_t len)
+name_programs(struct owner *o, char *const *argv, const char *unknown)
 {
-	/* Room beyond SIZE, so that copy_short() sees what was too much. */
-	char line[sizeof(((struct owner *)NULL)->command) + 1];
+	char list[PROGRAMS_SIZE];
+	struct text names = { 0 };
 
-	copy_short(dst, size, mask_secrets(line, sizeof(line), text, len));
-}
-
-static void
-join_words(char *dst, size_t size, char *const *words)
-{
-	static char line[COMMAND_LINE_SIZE]; /* the stack may be small */
-	size_t len = 0;
-
-	for (; words != NULL && *words != NULL && len + 1 < sizeof(line);
-	    words++) {
-		size_t n;
-
-		if (len > 0)
-			line[len++] = '\0';
-		n = strnlen(*words, sizeof(line) - 1 - len);
-		memcpy(line + len, *words, n);
-		len += n;
-	}
-	line[len] = '\0';
-	copy_masked(dst, size, line, len);
+	programs_list(list, argv);
+	for (char *rest = list; *rest != '\0';)
+		text_format(&names, "%s%s", names.len > 0 ? ", " : "",
+		    strsep(&rest, "\t"));
+	if (names.len == 0)
+		text_put(&names, programs_is_name(argv[0]) ? argv[0] : unknown);
+	copy_short(o->command, sizeof(o->command), text_string(&names));
+	text_free(&names);
 }
 
 /*
@@ -84,7 +73,9 @@ owner_self(
 		snprintf(o->host, sizeof(o->host), "unknown");
 	o->host[sizeof(o->host) - 1] = '\0';
 	snprintf(o->pid, sizeof(o->pid), "%ld", (long)getpid());
-	join_words(o->command, sizeof(o->command), argv);
+	o->command[0] = '\0';
+	if (argv != NULL)
+		name_programs(o, argv, "a command");
 	copy_short(o->reason, sizeof(o->reason), reason ? reason : "");
 }
 
@@ -93,15 +84,18 @@ owner_process(struct owner *o, pid_t pid)
 {
 	static char line[COMMAND_LINE_SIZE]; /* the stack may be small */
 	ssize_t n = proc_read(PROC_PATH("%d/cmdline", pid), line, sizeof(line));
+	/* The name of a login shell begins with '-'. */
+	char *argv[WORDS_MAX + 1] = { line + (line[0] == '-') };
 
-	snprintf(o->pid, sizeof(o->pid), "%ld", (long)pid);
-	while (n > 0 && line[n - 1] == '\0')
-		n--;
-	if (n <= 0) {
-		copy_short(o->command, sizeof(o->command), "a script");
-		return;
+	for (int i = 1; i < WORDS_MAX; i++) {
+		char *next = strchr(argv[i - 1], '\0') + 1;
+
+		if (next - line >= n)
+			break;
+		argv[i] = next;
 	}
-	copy_masked(o->command, sizeof(o->command), line, (size_t)n);
+	snprintf(o->pid, sizeof(o->pid), "%ld", (long)pid);
+	name_programs(o, argv, "a script");
 }
 
 char *

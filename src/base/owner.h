@@ -2,7 +2,7 @@
 /*
  * Who asks for a lock: what status shows and what messages name.  Text from
  * the server about somebody else has the same form.  The command that these
- * functions fill in has its passwords masked (mask.h).
+ * functions fill in has only the names of its programs (programs.h).
  */
 #ifndef OWNER_H
 #define OWNER_H
@@ -17,7 +17,7 @@ struct owner {
 	char user[64];
 	char host[128];
 	char pid[16];
-	char command[256]; /* the words, joined by blanks, shortened */
+	char command[256]; /* "pg_dump, gzip"; shortened */
 	char reason[256];  /* "" if none */
 };
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/os/ampersand.h"
+#include "base/text/programs.h"
 #include "cmd/hints/probe.h"
 #include "options/hint.h"
 #include "run/job.h"
@@ -76,6 +77,13 @@ preflight_record_failure(
 	job->keeps_definition |=
 	    job->command.path == NULL && options_hint_lacks_name(typed);
 	job->aliases.count = 0; /* a cluster would refuse them */
+	/* An argument may stand in place of the program, and F quotes it. */
+	if (options_hint_lacks_name(typed) ||
+	    !programs_is_name(job->command.argv[0])) {
+		job->owner.command[0] = '\0';
+		run.output = NULL;
+		run.output_len = 0;
+	}
 	if (job_make_lock(job, NULL) == -1)
 		return;
 	job->lock->interrupt_fd = job->signals.fd;

@@ -350,8 +350,7 @@ options_values_settle(struct options *o)
 	const char *reason = options_text(o, OPTION_REASON);
 
 	if (reason != NULL)
-		(void)mask_secrets(
-		    o->reason, sizeof(o->reason), reason, strlen(reason));
+		(void)mask_text(o->reason, sizeof(o->reason), reason);
 	o->lease.io_ms = options_number(o, OPTION_IO_TIMEOUT);
 }
 

@@ -41,7 +41,7 @@ TOLD_MS=100
 	try reset "$lock"
 	assert_status 0
 	assert_equal "$stderr" ""
-	assert_answered_only taken holder~"$(me) pid $HOLDER \(sh -c .*\)" when=@free-when-ended what=command 'time~(2[0-9]|30)s'
+	assert_answered_only taken holder~"$(me) pid $HOLDER \(sh\)" when=@free-when-ended what=command 'time~(2[0-9]|30)s'
 	finish "$HOLDER"
 	assert_status 76
 	stderr=$(holder_stderr)

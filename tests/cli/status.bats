@@ -18,7 +18,7 @@ SCHEMA=$TESTS/tools/status_schema.py
 mask() {
 	sed -E -e "s/$(id -un)@$(hostname)/USER@HOST/g" -e 's/pid [0-9]+/pid PID/g' \
 		-e 's/[0-9a-f]{32}/TOKEN/g' -e 's/[0-9]{16}/FENCE/g' -e 's/[0-9-]{10}T[0-9:.]{12}Z/TIME/g; s/[0-9-]{10} [0-9:]{8} UTC/TIME/g' \
-		-e 's/\b([0-9]+m)?[0-9]+(\.[0-9]+)?(ms|s)\b/DUR/g' -e "s/$lock/LOCK/g" -e 's/sh -c .*/COMMAND/'
+		-e 's/\b([0-9]+m)?[0-9]+(\.[0-9]+)?(ms|s)\b/DUR/g' -e "s/$lock/LOCK/g"
 }
 # A record as netflock writes it, for whoever is not there: put_holder NAME TOKEN [FIELD VALUE]...
 put_holder() {
@@ -317,7 +317,7 @@ g❌h  held
   holder   USER@HOST pid PID
            held for DUR, lease ends in DUR, connected
            since    TIME
-           command  COMMAND
+           command  sh
            reason   upgrade
            token    TOKEN
            fence    FENCE
@@ -325,7 +325,7 @@ g❌h  held
            2. USER@HOST pid PID, waiting for DUR, connected: true
   last run USER@HOST pid PID
            ran DUR, ended DUR ago (TIME), status 3
-           command  COMMAND"
+           command  sh"
 	release_holder
 	finish "$second"
 	finish "$third"

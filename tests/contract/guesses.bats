@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# "netflock stop JOB" must not start a second copy of JOB, and nobody sees the passwords of a command.
+# "netflock stop JOB" must not start a second copy of JOB.
 # shellcheck disable=SC2154,SC2086,SC2016  # the helpers set variables; $AS is a list of words
 load contract
 load ../cli/by_hand
@@ -32,15 +32,6 @@ make_job() {
 	make_job
 	try $AS "$lock" -- "$NETFLOCK" $PATIENT log "$lock"
 	assert_equal "$status $output" "0 ran"
-}
-
-# bats test_tags=owners
-@test "status shows a holder's command and reason without their passwords" {
-	try $AS --reason 'load postgres://app:hunter2@db' "$lock" -- env PGPASSWORD=hunter2 "$NETFLOCK" status $AS --json "$lock"
-	assert_status 0
-	[[ $output == *'env PGPASSWORD=*** '* ]] || fail "command: $output"
-	[[ $output == *'load postgres://app:***@db'* ]] || fail "reason: $output"
-	[[ $output != *hunter2* ]] || fail "the password is shown: $output"
 }
 
 @test "on a terminal, a name that leads to no lock gets a suggestion, and nothing is reset for it" {

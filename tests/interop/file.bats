@@ -577,7 +577,7 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --f
 	wait_for_line "$OUT" up
 	try status --json "$lock"
 	assert_equal "$(jq -r '.[].holders[0].token' <<<"$output")" "$token"
-	assert_equal "$(jq -r '.[].holders[0].command' <<<"$output")" "sh -c echo up; exec sleep 1000"
+	assert_equal "$(jq -r '.[].holders[0].command' <<<"$output")" sh
 	kill "$PID"
 	finish
 	hold "$lock" --reason "$reason"

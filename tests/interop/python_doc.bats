@@ -111,7 +111,7 @@ both_sides() { # both_sides EXAMPLE HOLDER
 }
 
 @test "the example of portalocker's Lock: each side is told that the other one has the lock" {
-	both_sides file "WHO for TIME (python3 report.py)"
+	both_sides file "WHO for TIME (report.py)"
 }
 
 # Whether the server has run this command at least so often since its statistics were reset.

@@ -33,9 +33,9 @@ static char *
 list_programs(char dst[static PROGRAMS_SIZE], const struct lock_request *want)
 {
 	dst[0] = '\0';
-	return want->rerun || want->keeps_definition
-		   ? dst
-		   : programs_list(dst, want->argv, want->owner->command);
+	if (want->rerun || want->keeps_definition)
+		return dst;
+	return programs_list(dst, want->argv);
 }
 
 void

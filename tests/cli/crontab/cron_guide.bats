@@ -203,7 +203,7 @@ assert_monitors() {
 	typed "$(step_of failure 1)"
 	assert_output_matches '^shop/backup: failed with status 3'
 	succeeds "$(step_of failure 2)"
-	assert_output_matches ' 3 +/bin/sh -c dump'
+	assert_output_matches ' 3 +dump'
 	succeeds "$(step_of failure 3)"
 	assert_output 'no database'
 	stub dump

@@ -45,7 +45,7 @@ assert_demo_fails() {
 }
 
 @test "it fails if status names another holder" {
-	assert_demo_fails status '"$REAL" status | sed s/db6/db0/; exit' "'netflock status' does not show the holder"
+	assert_demo_fails status '"$REAL" status | sed "s/:[0-9]*/:0/"; exit' "'netflock status' does not show the holder"
 }
 
 @test "it fails if a reset is ignored" {

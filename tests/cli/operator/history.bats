@@ -18,12 +18,12 @@ object() { python3 -Sc 'import json, sys; r = json.load(sys.stdin); print(eval(s
 	assert_equal "$stderr" ""
 	assert_output_line 'BEGAN \(UTC\) +WHO +WAITED +RAN +STATUS +COMMAND'
 	assert_equal "$(column 6)" "2 1 0"
-	assert_output_line "$(date -u +%Y)-[0-9]{2}-[0-9]{2} [0-9:]{8}  [^ ]+@[^ ]+:[0-9]+ +[0-9a-z]+ +[0-9a-z]+  2 +sh -c exit 2"
+	assert_output_line "$(date -u +%Y)-[0-9]{2}-[0-9]{2} [0-9:]{8}  [^ ]+@[^ ]+:[0-9]+ +[0-9a-z]+ +[0-9a-z]+  2 +sh"
 	assert_equal "$(sed 1d <<<"$output" | sort -rs -k1,2)" "$(sed 1d <<<"$output")"
 }
 
 @test "it fits 80 columns, 60, and a terminal" {
-	netflock --reason "$(printf 'x%.0s' {1..200})" "$lock" -- sh -c "true $(printf 'y%.0s' {1..200})"
+	netflock --reason "$(printf 'x%.0s' {1..200})" "$lock" -- "/bin$(printf '/.%.0s' {1..100})/true"
 	local width
 	for width in 80 60 40; do
 		COLUMNS=$width try history "$lock"
@@ -49,7 +49,7 @@ object() { python3 -Sc 'import json, sys; r = json.load(sys.stdin); print(eval(s
 	assert_equal "$(object "[(run['status'], run['reset']) for run in r]")" "[(124, False), (76, True), (0, False), (0, False)]"
 	assert_equal "$(object "r[2]['waited_ms'] > 0")" True
 	try history "$lock"
-	assert_output_line '.* 76 reset +sh -c .*'
+	assert_output_line '.* 76 reset +sh +[^ ]+'
 }
 
 @test "--json: an array, an object for each run, always with the same keys" {
@@ -157,14 +157,14 @@ object() { python3 -Sc 'import json, sys; r = json.load(sys.stdin); print(eval(s
 	terms 2000
 	hold "$lock" $TERMS
 	try history "$lock"
-	assert_output_line ".* \? +[0-9a-z.]+ +running +sh -c .*"
+	assert_output_line ".* \? +[0-9a-z.]+ +running +sh"
 	try history --json "$lock"
 	assert_equal "$(object "[(run['state'], run['ended'], run['status'], run['ran_ms'] >= 0) for run in r]")" "[('running', None, None, True)]"
 	tree=$(process_tree "$HOLDER")
 	kill -STOP $tree
 	netflock reset --reason 'it hangs' "$lock" >/dev/null
 	COLUMNS=150 try history "$lock"
-	assert_output_line ".* stopping +sh -c .* $(me): it hangs"
+	assert_output_line ".* stopping +sh +$(me): it hangs"
 	# Nobody has taken the lock since.
 	wait_until vanished
 	assert_equal "$(object "[(run['reset_by'], run['reset_reason'], run['ended'] > run['began']) for run in r]")" "[('$(me)', 'it hangs', True)]"
@@ -201,7 +201,7 @@ me() { echo "$(id -un)@$(hostname)"; }
 	assert_equal "$(object "sorted(str((run['state'], run['status'], run['reset_reason'])) for run in r)")" \
 		"[\"('ended', 0, None)\", \"('ended', 76, 'why')\", \"('lost', 76, None)\"]"
 	try history "$lock"
-	assert_output_line ".* 76 lost +sh -c .*"
+	assert_output_line ".* 76 lost +sh"
 }
 
 @test "without a NAME: the runs of all locks, those that go on first, then the newest" {

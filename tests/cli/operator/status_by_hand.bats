@@ -73,25 +73,27 @@ assert_fits() { assert_between "$(wc -L <<<"$output")" 1 80 columns; }
 }
 
 @test "a long host name does not cost a lock with a long name its command" {
-	background "$WITH_HOSTNAME" shop-worker-6d4cf56db6-x7k2p "$NETFLOCK" /run/lock/sync-orders.lock sh -c "$BLOCK"
+	ln -s /bin/sh sync-orders
+	background "$WITH_HOSTNAME" shop-worker-6d4cf56db6-x7k2p "$NETFLOCK" /run/lock/sync-orders.lock ./sync-orders -c "$BLOCK"
 	wait_until netflock status -q /run/lock/sync-orders.lock
 	by_hand status
 	assert_fits
-	assert_output_line '/run/lock/sync-orders.lock .* sh -c .*'
+	assert_output_line '/run/lock/sync-orders.lock .* [.]/sync.*'
 	open_gate
 	finish
 }
 
 @test "a long host name leaves room for the command, and is whole where there is room" {
 	local host command
+	ln -s /bin/sh backup-nightly
 	for host in db3.eu-central-1.compute.internal.example.com billing-worker-7d9f8c6b5-x2x9z-in-some-cluster; do
-		"$WITH_HOSTNAME" $host "$NETFLOCK" "${host:0:3}" sh -c ': backup'
-		background "$WITH_HOSTNAME" $host "$NETFLOCK" nightly sh -c ": backup; $BLOCK"
+		"$WITH_HOSTNAME" $host "$NETFLOCK" "${host:0:3}" ./backup-nightly -c :
+		background "$WITH_HOSTNAME" $host "$NETFLOCK" nightly ./backup-nightly -c "$BLOCK"
 		wait_until netflock status -q nightly
 		for command in status "history ${host:0:3}"; do
 			by_hand $command
 			assert_fits
-			assert_output_line ".*[ @]${host:0:3}[^ ]*(:[0-9]+|cluster) .* sh -c : backup.*"
+			assert_output_line ".*[ @]${host:0:3}[^ ]*(:[0-9]+|cluster) .* [.]/backup-night.*"
 		done
 		WIDTH=200 by_hand status
 		assert_output_matches "@$host:"

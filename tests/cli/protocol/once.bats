@@ -12,7 +12,7 @@ job() { "$NETFLOCK" "$@" "$lock" -- sh -c 'echo >>"$0/ran"; exit "${STATUS:-0}"'
 	job --once-per 1h
 	try --once-per 1h "$lock" -- false
 	assert_status 75
-	assert_said_only done-already 'who~[^ ]+@[^ ]+ pid [0-9]+' 'command~sh -c .*' 'when~in (54m|53m[0-9]*s?)'
+	assert_said_only done-already 'who~[^ ]+@[^ ]+ pid [0-9]+' command=sh 'when~in (54m|53m[0-9]*s?)'
 	assert_stderr_lines 1
 	assert_equal "$output" ""
 	assert_free

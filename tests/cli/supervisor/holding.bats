@@ -196,7 +196,7 @@ warned() { holder_said lost-unstopped; }
 	try "$lock" -- sh -c 'sleep 0.05; exit 3'
 	assert_status 3
 	assert_matches "$(last_run)" '"status":3,'
-	assert_matches "$(last_run)" '"command":"sh -c sleep 0.05; exit 3"'
+	assert_matches "$(last_run)" '"command":"sh"'
 	assert_matches "$(last_run)" '"ran_ms":[1-9][0-9]+'
 	try "$lock" -- sh -c 'kill -9 $$'
 	assert_status 137

@@ -30,7 +30,7 @@ KEYS='acquired began command due ended exit_status fallback fence held_ms holder
 		"('$lock', None, True, 'why', None, None)"
 	# The first renewal comes after 75 ms, which a slow machine may need.
 	assert_equal "$(report "r['renewals'] == 0 or r['ran_ms'] >= 75")" True
-	assert_equal "$(report "50 <= r['ran_ms'] <= r['held_ms'] and r['waited_ms'] >= 0 and r['command'].startswith('sh -c sleep')")" True
+	assert_equal "$(report "50 <= r['ran_ms'] <= r['held_ms'] and r['waited_ms'] >= 0 and r['command'] == 'sh'")" True
 	assert_equal "$(report "r['began'] <= r['acquired'] <= r['started'] < r['ended']")" True
 	[[ $(report "r['ended']") =~ ^20..-..-..T..:..:..\....Z$ ]]
 	no_litter

@@ -50,7 +50,7 @@ let_go() { : >"$S.go"; }
 		is_held || fail "$shell: not held"
 		try -n "$lock" -- true
 		assert_status 75
-		assert_said busy "holder~.* pid $PID for .* \($shell $S.sh\)"
+		assert_said busy "holder~.* pid $PID for .* \($S.sh\)"
 		let_go
 		finish
 		assert_status 3

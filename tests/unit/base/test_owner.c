@@ -58,17 +58,17 @@ host_and_pid_are_ours(void **state)
 }
 
 static void
-the_words_of_the_command_are_joined(void **state)
+the_command_has_only_the_names_of_programs(void **state)
 {
 	struct owner o;
 
 	(void)state;
 	command_of(&o, "pg_dump", "-Fc app");
-	assert_string_equal(o.command, "pg_dump -Fc app");
-	command_of(&o, "true", NULL);
-	assert_string_equal(o.command, "true");
-	command_of(&o, "", "x");
-	assert_string_equal(o.command, "x");
+	assert_string_equal(o.command, "pg_dump");
+	command_of(&o, "python3", "--version");
+	assert_string_equal(o.command, "python3");
+	command_of(&o, "A=secret", "x");
+	assert_string_equal(o.command, "a command");
 	owner_self(&o, "ops", NULL, NULL);
 	assert_string_equal(o.command, "");
 }
@@ -84,10 +84,7 @@ a_long_command_is_cut_with_three_dots(void **state)
 	word[255] = '\0';
 	command_of(&o, word, NULL);
 	assert_string_equal(o.command, word);
-	/* One more word, one more byte, very much more. */
-	command_of(&o, word, "y");
-	assert_int_equal(strlen(o.command), 255);
-	assert_string_equal(o.command + 252, "...");
+	/* One more byte, very much more. */
 	word[255] = 'x';
 	word[256] = '\0';
 	command_of(&o, word, NULL);
@@ -179,21 +176,6 @@ a_user_without_a_login_name_has_his_number(void **state)
 	assert_string_equal(o.user + 59, "x...");
 }
 
-static void
-the_longest_password_is_masked_in_a_command_of_any_length(void **state)
-{
-	static char url[17000], rest[40000];
-	char name[] = "job", *argv[] = { url, rest, name, NULL };
-	struct owner o;
-
-	(void)state;
-	snprintf(url, sizeof(url), "db://u:%16384s@h", "");
-	memset(rest, 'x', sizeof(rest) - 1);
-	owner_self(&o, "ops", argv, NULL);
-	assert_memory_equal(o.command, "db://u:***@h xxx", 16);
-	assert_string_equal(o.command + 251, "x...");
-}
-
 /* A shell with these arguments after its script, until INPUT is closed. */
 static pid_t
 start_shell(const char *first, const char *second, int *input)
@@ -209,8 +191,8 @@ start_shell(const char *first, const char *second, int *input)
 		dup2(in[0], STDIN_FILENO);
 		dup2(out[1], STDOUT_FILENO);
 		close(in[1]);
-		execl("/bin/sh", "sh", "-c", "echo; read x", first, second, "",
-		    NULL);
+		execl("/bin/sh", "sh", "-c", "echo; cat; /bin/true", first,
+		    second, "", NULL);
 		_exit(127);
 	}
 	close(in[0]);
@@ -222,7 +204,7 @@ start_shell(const char *first, const char *second, int *input)
 }
 
 static void
-a_script_is_named_by_its_pid_and_its_masked_command_line(void **state)
+a_script_is_named_by_its_pid_and_its_programs(void **state)
 {
 	struct owner o = { .user = "ops" };
 	char want[16];
@@ -236,7 +218,7 @@ a_script_is_named_by_its_pid_and_its_masked_command_line(void **state)
 	snprintf(want, sizeof(want), "%d", (int)pid);
 	assert_string_equal(o.pid, want);
 	assert_string_equal(o.user, "ops");
-	assert_string_equal(o.command, "sh -c echo; read x --token ***");
+	assert_string_equal(o.command, "cat, /bin/true");
 	owner_process(&o, INT32_MAX);
 	assert_string_equal(o.pid, "2147483647");
 	assert_string_equal(o.command, "a script");
@@ -288,17 +270,14 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(root_is_root_whatever_logname_says),
 		cmocka_unit_test(host_and_pid_are_ours),
-		cmocka_unit_test(the_words_of_the_command_are_joined),
+		cmocka_unit_test(the_command_has_only_the_names_of_programs),
 		cmocka_unit_test(a_long_command_is_cut_with_three_dots),
 		cmocka_unit_test(no_character_is_cut_in_two),
 		cmocka_unit_test(bytes_that_are_no_text_are_kept_or_cut_safely),
 		cmocka_unit_test(the_reason_may_be_missing),
 		cmocka_unit_test(an_owner_reads_user_at_host_pid),
 		cmocka_unit_test(a_user_without_a_login_name_has_his_number),
-		cmocka_unit_test(
-		    the_longest_password_is_masked_in_a_command_of_any_length),
-		cmocka_unit_test(
-		    a_script_is_named_by_its_pid_and_its_masked_command_line),
+		cmocka_unit_test(a_script_is_named_by_its_pid_and_its_programs),
 		cmocka_unit_test(
 		    an_owner_is_an_object_whose_unknown_members_are_null),
 		cmocka_unit_test(a_process_without_a_command_line_is_a_script),

@@ -159,7 +159,9 @@ host_add_process(struct host_process p)
 
 	assert_int_equal(mkdir(PROC_PATH("proc/%d", p.pid), 0700), 0);
 	host_append(PROC_PATH("proc/%d/comm", p.pid), "%s\n", name);
-	host_append(PROC_PATH("proc/%d/cmdline", p.pid), "%s %d", name, p.pid);
+	/* A keeper's title is one word with a blank. */
+	host_append(PROC_PATH("proc/%d/cmdline", p.pid), "%s%c%d", name,
+	    strcmp(name, "flock") == 0 ? '\0' : ' ', p.pid);
 	host_append(PROC_PATH("proc/%d/status", p.pid), "\nUid:\t7\n");
 	host_append(PROC_PATH("proc/%d/stat", p.pid),
 	    "%d (%s) S %d 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 %d 0 %ld\n", p.pid,

@@ -395,7 +395,7 @@ TEST(the_list_of_locks_names_each_holder_and_waiter_of_the_file_once)
 	assert_string_equal(found[0].token, "a");
 	assert_string_equal(found[1].token, "5000001");
 	assert_string_equal(found[1].owner.user, "uid7");
-	assert_string_equal(found[1].owner.command, "flock 5000001");
+	assert_string_equal(found[1].owner.command, "flock");
 	assert_true(
 	    found[1].for_ms == AGE_MS && found[1].owner.host[0] != '\0');
 	assert_true(

@@ -69,17 +69,17 @@ preflight_record_failure(
 	struct lock_run run =
 	    release_failed_start(f, line, job->spec->program.keep_output);
 	int64_t until = deadline_after_ms(job_contact_ms(&job->budget));
+	bool lacks_name =
+	    job->command.path == NULL && options_hint_lacks_name(typed);
 
 	/* "netflock histroy nightly" */
 	if (options_hint_guess(typed) != NULL &&
 	    strchr(typed->argv[0], '/') == NULL)
 		return;
-	job->keeps_definition |=
-	    job->command.path == NULL && options_hint_lacks_name(typed);
+	job->keeps_definition |= lacks_name;
 	job->aliases.count = 0; /* a cluster would refuse them */
 	/* An argument may stand in place of the program, and F quotes it. */
-	if (options_hint_lacks_name(typed) ||
-	    !programs_is_name(job->command.argv[0])) {
+	if (lacks_name || !programs_is_name(job->command.argv[0])) {
 		job->owner.command[0] = '\0';
 		run.output = NULL;
 		run.output_len = 0;

@@ -73,6 +73,12 @@ assert_needs_token() {
 # bats test_tags=key
 @test "any other value than a generated token is deleted only by the call that reset suggests" {
 	local value
+	if [ "$BACKEND" = python-redis-lock ]; then
+		# Its prefix marks a lock, so a text counts as a chosen id.
+		each_server SET "$KEY" 4711
+		assert_needs_token
+		return
+	fi
 	for value in 4711 2030-03-01T03:15:00Z "it's" '$HOME `id`' 'a\b' "'\$" -x '' "$(printf %0100d 0)"; do
 		each_server SET "$KEY" "$value" EX 600
 		assert_needs_token
@@ -98,10 +104,10 @@ assert_needs_token() {
 }
 
 # bats test_tags=key
-@test "reset deletes the tokens that the library generates, with or without an expiry" {
+@test "reset deletes the library's tokens, with or without an expiry" {
 	local value expiry values=(0123456789abcdef0123456789abcdef)
 	[ "$BACKEND" != redilock ] || values=("_LOCK:$lock:${values[0]}")
-	[ "$BACKEND" != python-redis-lock ] || values+=(Zk3vQ8mB1xTn5cWy7RaL0p+/ $'\x01\xff\x80\x02abcdefghijk\xfe')
+	[ "$BACKEND" != python-redis-lock ] || values+=(web1 Zk3vQ8mB1xTn5cWy7RaL0p+/ $'\x01\xff\x80\x02abcdefghijk\xfe')
 	for value in "${values[@]}"; do
 		for expiry in '' 'EX 600'; do
 			each_server SET "$KEY" "$value" $expiry

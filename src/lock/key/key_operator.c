@@ -44,6 +44,15 @@ is_generated(const struct key_kind *kind, const char *name,
 	    name, &(struct snapshot_text){ reply->value, reply->len });
 }
 
+/* A prefix such as "lock:" shows that a key with a chosen token is a lock. */
+static bool
+is_proven(const struct key_kind *kind, const char *name,
+    const struct key_reply *reply)
+{
+	return is_generated(kind, name, reply) ||
+	       (kind->key[0] != '\0' && !reply->data);
+}
+
 static void
 add_holder(const struct operator *a, const struct key_reply *reply,
     struct snapshot *in)
@@ -60,7 +69,7 @@ add_holder(const struct operator *a, const struct key_reply *reply,
 	h.lease_ms = reply->ttl_ms;
 	h.endless = reply->ttl_ms < 0;
 	h.data = reply->data;
-	h.unproven = !is_generated(a->backend->kind, in->name, reply);
+	h.unproven = !is_proven(a->backend->kind, in->name, reply);
 	snapshot_add_holder(in, &h);
 }
 
@@ -162,7 +171,6 @@ visit(struct operator *a, struct operator_walk *walk, const struct reply *key,
 	struct key_reply reply;
 	struct snapshot lock;
 	enum result result;
-	bool generated;
 
 	if (strncmp(name, kind->key, prefix) != 0)
 		return RESULT_OK;
@@ -177,12 +185,12 @@ visit(struct operator *a, struct operator_walk *walk, const struct reply *key,
 	result = fetch(a, name, &reply, f);
 	if (result != RESULT_OK || reply.verdict == KEY_FREE)
 		return result;
-	generated = is_generated(kind, name, &reply);
-	if (!generated && key_is_native(reply_text(key)))
+	if (!is_generated(kind, name, &reply) &&
+	    key_is_native(reply_text(key)))
 		return RESULT_OK;
 	if (reply.verdict == KEY_WRONG_TYPE || reply.data) {
 		skip(walk, name, len, OPERATOR_SKIP_DATA);
-	} else if (!generated && prefix == 0) {
+	} else if (!is_proven(kind, name, &reply)) {
 		skip(walk, name, len, OPERATOR_SKIP_TOKEN);
 	} else if ((result = describe(a, name, &reply, &lock, f)) ==
 		   RESULT_OK) {

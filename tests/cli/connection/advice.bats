@@ -127,11 +127,14 @@ fail_snapshot() {
 	assert_matches "$(app GET app)" NOAUTH
 }
 
-@test "reset-all leaves an application's string alone, also with a Python protocol" {
+@test "reset-all deletes an application's string only with a Python protocol, and --dry-run shows it" {
 	app SET lock:door open
 	netflock reset-all --force
-	run -78 netflock reset-all --protocol python-redis-lock --force
-	assert_equal "$(app GET lock:door) $(app GET app)" 'open data'
+	try reset-all --protocol python-redis-lock --dry-run
+	assert_output_matches door
+	assert_equal "$(app GET lock:door)" open
+	netflock reset-all --protocol python-redis-lock --force
+	assert_equal "$(app EXISTS lock:door) $(app GET app)" '0 data'
 }
 
 @test "a built-in command of the shell gets the hint to use -c, and a missing program does not" {

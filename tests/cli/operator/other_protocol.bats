@@ -129,12 +129,11 @@ assert_leads_to() {
 	done
 }
 
-@test "status lists a lock of python-redis-lock whose program has chosen its id, and reset-all names its call" {
+@test "status lists a lock of python-redis-lock whose program has chosen its id, and reset-all frees it" {
 	$R SET "lock:$lock" web1 EX 600
 	try status --protocol python-redis-lock --names
 	assert_output "$lock"
 	try reset-all --protocol python-redis-lock --force
-	assert_status 78
-	follow "use $CALL"
+	assert_status 0
 	assert_equal "$($R EXISTS "lock:$lock")" 0
 }

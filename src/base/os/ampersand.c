@@ -8,8 +8,8 @@
 
 #include "base/error/failure.h"
 #include "base/os/search.h"
-#include "base/os/shell.h"
 #include "base/text/patterns.h"
+#include "base/text/shell.h"
 #include "base/text/span.h"
 
 #define SYSTEM_SHELLS "/bin/sh /usr/bin/sh /bin/dash /usr/bin/dash"

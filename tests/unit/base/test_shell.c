@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=base sanitized limit=60 */
-#include "base/os/shell.h"
+#include "base/text/shell.h"
 
 #include "support/test.h"
 

@@ -11,5 +11,7 @@ const char *shell_script(char *const *argv);
  * because it is then uncertain which parts are quoted.
  */
 const char *shell_find_ampersand(const char *script);
+/* The end of the word that begins at WORD; NULL if it cannot be read. */
+const char *shell_word_end(const char *word);
 
 #endif

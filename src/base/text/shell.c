@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/os/shell.h"
+#include "base/text/shell.h"
 
 #include <stdbool.h>
 #include <stdlib.h>
@@ -244,6 +244,15 @@ shell_find_ampersand(const char *script)
 
 	scan_commands(&s);
 	return s.failed || *s.at != '\0' ? NULL : s.found;
+}
+
+const char *
+shell_word_end(const char *word)
+{
+	struct scanner s = { .at = word };
+
+	(void)take_word(&s);
+	return s.failed ? NULL : s.at;
 }
 
 const char *

@@ -89,6 +89,50 @@ waited() {
 	assert_status 0
 }
 
+@test "a call that has recalled sharers gets the room that is left" {
+	local limit first
+	for limit in -s '--slots 3'; do
+		hold_idle $limit
+		first=$HOLDER
+		hold_idle $limit
+		flush
+		try -n $PATIENT $limit "$lock" -- sh -c 'echo "${NETFLOCK_SLOT:-2}"'
+		assert_equal "$status:$output" 0:2 "$limit: $stderr"
+		release_holder
+		assert_status 0
+		release_holder "$first"
+		assert_status 0
+	done
+}
+
+@test "a call waits for a slow holder of a slot, but a subscriber that never answers refuses no sharer" {
+	local first keeper caller
+	hold_idle --slots 2
+	first=$HOLDER keeper=$(keeper_of "$HOLDER")
+	hold_idle --slots 2
+	stop_process "$first"
+	stop_process "$keeper"
+	flush
+	background "$NETFLOCK" -n $PATIENT --slots 2 "$lock" -- echo ran
+	caller=$PID
+	wait_until holder_said restored
+	wait_for_scripts 4
+	kill -CONT "$keeper"
+	kill -CONT "$first"
+	finish "$caller"
+	assert_status 75
+	release_holder "$first"
+	assert_status 0
+	background redis-cli -s "$SERVER_DIR/s" SUBSCRIBE "netflock:{$lock}"
+	wait_for_line "$OUT" subscribe
+	flush
+	waited -n --slots 2 --io-timeout "$(stretch 300)ms"
+	release_holder
+	assert_status 0
+	kill "$PID"
+	finish
+}
+
 @test "the keepers of a descriptor and of acquire --pid restore their locks too" {
 	local form
 	for form in 'exec 9>"$0"; "$NETFLOCK" -t 10m 9' '"$NETFLOCK" acquire -t 10m --pid $$ "$0"'; do

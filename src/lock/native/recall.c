@@ -16,10 +16,12 @@ recall_start(int64_t io, int64_t deadline)
 		.backoff = backoff_start(PAUSE_FIRST, PAUSE_LIMIT) };
 }
 
-bool
-recall_is_allowed(const struct recall *recall, int64_t now)
+const char *
+recall_step(const struct recall *recall, int64_t now)
 {
-	return now < recall->until;
+	if (recall->until == DEADLINE_NEVER)
+		return "first";
+	return now < recall->until ? "again" : "last";
 }
 
 int64_t

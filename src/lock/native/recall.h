@@ -3,13 +3,12 @@
  * How long a single try waits for holders that the server has forgotten, and
  * how often it asks meanwhile (rules.md: a recall).
  *
- * Steps of use: recall_start() for each try; recall_is_allowed() for each of
+ * Steps of use: recall_start() for each try; recall_step() for each of
  * its requests; recall_next() after each reply "recalled".
  */
 #ifndef RECALL_H
 #define RECALL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/time/backoff.h"
@@ -22,8 +21,8 @@ struct recall {
 };
 
 struct recall recall_start(int64_t io, int64_t deadline);
-/* Whether a request that is made at NOW may still get that reply. */
-bool recall_is_allowed(const struct recall *recall, int64_t now);
+/* The argument RECALL of a request that is made at NOW. */
+const char *recall_step(const struct recall *recall, int64_t now);
 /* When to send the next request. */
 int64_t recall_next(struct recall *recall, int64_t now);
 

@@ -10,7 +10,7 @@
 #define SHARED (-1) /* as a limit, since 0 leaves it exclusive here */
 #define LEASE (29698 * MS)
 #define ACQUIRE(words) "acquire(p:{a}) TAIL" words " +lasting +acquires"
-#define ACQUIRE_ONCE ACQUIRE(" '' '' '' '' '' '' '' '' 1")
+#define ACQUIRE_ONCE ACQUIRE(" '' '' '' '' '' '' '' '' first")
 #define RENEW(words) "renew(p:{a}) TAIL " words " +lasting"
 #define RELEASE(words) "release(p:{a}) TAIL " words
 #define LEAVE RELEASE("0 n '' 0")
@@ -207,16 +207,16 @@ static const struct {
 } requests[] = {
 	{ .call = { .operation = LOCK_TRY }, .request = ACQUIRE_ONCE },
 	{ { .chain = "x,y" }, { .operation = LOCK_TRY },
-	    ACQUIRE(" '' K x,y '' '' '' '' '' 1") },
+	    ACQUIRE(" '' K x,y '' '' '' '' '' first") },
 	{ { .once_ms = 1 }, { .operation = LOCK_TRY },
-	    ACQUIRE(" '' K '' 1 40 '' '' '' 1") },
+	    ACQUIRE(" '' K '' 1 40 '' '' '' first") },
 	{ .call = { LOCK_TRY, .skip = "busy" },
-	    .request = ACQUIRE(" '' K '' '' '' busy '' '' 1") },
+	    .request = ACQUIRE(" '' K '' '' '' busy '' '' first") },
 	{ .call = { LOCK_QUEUE, .skip = "busy" },
 	    .request = ACQUIRE(" 0 K ''") },
 	{ { WITH_B, SCHEDULED }, { .operation = LOCK_TRY },
 	    "acquire(p:{a} p:{b}) TAIL '' '' '' '' '' '' '' " CLAIM
-	    " 1 +lasting +acquires" },
+	    " first +lasting +acquires" },
 	{ .call = { .operation = LOCK_RENEW }, .request = RENEW("7 -") },
 	{ { .limit = SHARED }, { LOCK_RENEW, .stopping = true },
 	    RENEW("7 - 1") },
@@ -674,7 +674,7 @@ TEST(an_unanswered_attempt_is_withdrawn_and_named_by_the_next)
 	assert_string_not_equal(n->id, first);
 	assert_memory_equal(n->abandoned, first, TOKEN_SIZE - 1);
 	exchange("goodbye: " LEAVE, "OK");
-	ask(LOCK_TRY, ACQUIRE(" '' '' '' '' '' '' ID,ID, '' 1"), "[busy 0]",
+	ask(LOCK_TRY, ACQUIRE(" '' '' '' '' '' '' ID,ID, '' first"), "[busy 0]",
 	    RESULT_BUSY);
 	ask(LOCK_TRY, ACQUIRE_ONCE, "BROKEN", RESULT_BROKEN);
 	ask(LOCK_TRY, ACQUIRE_ONCE, HELD, RESULT_OK);
@@ -783,7 +783,7 @@ TEST(only_a_hash_in_the_main_key_is_migrated)
 	for (size_t i = 0; i < COUNT(others); i++)
 		ask(LOCK_TRY, ACQUIRE_ONCE, others[i], RESULT_FAILED);
 	exchange(ACQUIRE_ONCE, "[foreign p:{a} hash]");
-	exchange("migrate(p:{a}) TAIL '' '' '' '' '' '' '' '' 1 acquire "
+	exchange("migrate(p:{a}) TAIL '' '' '' '' '' '' '' '' first acquire "
 		 "+lasting +acquires",
 	    "[migrated]");
 	ask(LOCK_TRY, ACQUIRE_ONCE, HELD, RESULT_OK);

@@ -2,6 +2,8 @@
 /* suite: tier=quick area=protocol sanitized */
 #include "support/test.h"
 
+#include <string.h>
+
 #include "base/time/deadline.h"
 #include "lock/native/recall.h"
 
@@ -27,8 +29,12 @@ TEST(a_recall_lasts_one_io_timeout_and_half_the_time_of_the_try_at_most)
 		    waits[i].io_ms * MS, waits[i].deadline_ms * MS);
 		int64_t now = 0, requests = 0;
 
-		for (; recall_is_allowed(&recall, now); requests++)
+		assert_string_equal(recall_step(&recall, now), "first");
+		do {
 			now = recall_next(&recall, now);
+			requests++;
+		} while (strcmp(recall_step(&recall, now), "again") == 0);
+		assert_string_equal(recall_step(&recall, now), "last");
 		assert_int_equal(now, waits[i].waits_ms * MS);
 		assert_int_equal(requests, waits[i].requests);
 	}

@@ -83,7 +83,7 @@ assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 
 @test "shell syntax: -c runs /bin/sh, in which >log 2>&1 keeps the lock, the output and the status" {
 	stub backup 'netflock status -q nightly && echo held >&2; exit 3'
-	as_shell "SHELL=/bin/bash netflock nightly -c 'echo \$0; backup $(grep -o '>log 2>&1' "$PAGE")'"
+	as_shell "SHELL=/bin/bash netflock nightly -c 'echo \$0; backup >log 2>&1'"
 	assert_status 3
 	assert_output_matches '^(/bin/)?sh$'
 	assert_equal "$(<"$STUBS/log")" held

@@ -66,8 +66,8 @@ manager_end() {
 	manager_end
 }
 
-@test "what others call their command is no word to the service manager" {
-	background "$NETFLOCK" "$lock" -- sh -c ': >"$0.up"; until [ -e "$0" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/go" $'\nREADY=1\n'
+@test "the reason that others give is no word to the service manager" {
+	background "$NETFLOCK" --reason $'a\nREADY=1\nb' "$lock" -- sh -c ': >"$0.up"; until [ -e "$0" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/go"
 	local holder=$PID
 	wait_for_file "$BATS_TEST_TMPDIR/go.up"
 	manager_start "$BATS_TEST_TMPDIR/manager"

@@ -1,9 +1,25 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/aliases.h"
 
+#include <stdio.h>
 #include <string.h>
 
+#include "base/os/task.h"
 #include "base/text/patterns.h"
+#include "base/time/deadline.h"
+
+struct resolution {
+	char name[LIMIT_NAME + 1];
+	char path[PATH_MAX];
+};
+
+static void
+resolve(void *arg)
+{
+	struct resolution *r = arg;
+
+	patterns_resolve(r->path, r->name);
+}
 
 /* Whether WANT can take NAME as a further lock. */
 static bool
@@ -21,10 +37,12 @@ admits(const struct lock_request *want, const char *name)
 }
 
 void
-aliases_find(struct aliases *a, const struct lock_request *request)
+aliases_find(
+    struct aliases *a, const struct lock_request *request, int64_t until)
 {
+	static struct resolution r; /* a thread that hangs still uses it */
 	struct lock_request want = *request;
-	char path[PATH_MAX], *end = a->text;
+	char *end = a->text;
 
 	want.with = a->with;
 	for (size_t i = 0; i < request->with_count; i++)
@@ -35,11 +53,14 @@ aliases_find(struct aliases *a, const struct lock_request *request)
 
 		if (name[0] != '/')
 			continue;
-		patterns_resolve(path, name);
-		if (!admits(&want, path))
+		snprintf(r.name, sizeof(r.name), "%s", name);
+		if (!task_within(
+			deadline_poll_ms(until, deadline_now()), resolve, &r))
+			break;
+		if (!admits(&want, r.path))
 			continue;
 		a->with[want.with_count++] = end;
-		end = stpcpy(end, path) + 1;
+		end = stpcpy(end, r.path) + 1;
 	}
 	a->count = want.with_count - request->with_count;
 }

@@ -21,8 +21,10 @@ struct aliases {
 
 /*
  * Fill A for the names of REQUEST.  An alias is left out if the request has it
- * already, or if it would exceed a limit.  This can block on a dead mount.
+ * already, if it would exceed a limit, or if a dead mount has not resolved it
+ * by UNTIL.  Call this once per process.
  */
-void aliases_find(struct aliases *a, const struct lock_request *request);
+void aliases_find(
+    struct aliases *a, const struct lock_request *request, int64_t until);
 
 #endif

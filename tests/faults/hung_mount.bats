@@ -73,6 +73,12 @@ stops() {
 }
 each_form_stops() { for form in command script descriptor link; do stops "$form" "$1" 76; done; }
 
+@test "a name that is a path in the mount is locked without its alias" {
+	stop_process "$SHARE"
+	try -n --connect-timeout "$(stretch 500)ms" "$PWD/share/lock" -- echo ran
+	assert_equal "$status:$output:$stderr" 0:ran:
+}
+
 @test "a reset stops the job" { each_form_stops reset; }
 @test "so does a lock that the server gives to others" { each_form_stops loss; }
 @test "so does a lease that runs out" { each_form_stops outage; }

@@ -2,6 +2,8 @@
 #include "base/os/task.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
@@ -15,19 +17,68 @@
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 
-int
-task_thread(void *(*run)(void *), void *arg)
+/* The work of task_within().  Its thread closes DONE after that. */
+struct bounded {
+	void (*run)(void *);
+	void *arg;
+	int done;
+};
+
+static int
+start(pthread_t *thread, int state, void *(*run)(void *), void *arg)
 {
 	pthread_attr_t attributes;
-	pthread_t thread;
 	int error;
 
 	pthread_attr_init(&attributes);
 	pthread_attr_setstacksize(&attributes, STACK_SIZE);
-	pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
-	error = pthread_create(&thread, &attributes, run, arg);
+	pthread_attr_setdetachstate(&attributes, state);
+	error = pthread_create(thread, &attributes, run, arg);
 	pthread_attr_destroy(&attributes);
 	return error;
+}
+
+int
+task_thread(void *(*run)(void *), void *arg)
+{
+	pthread_t thread;
+
+	return start(&thread, PTHREAD_CREATE_DETACHED, run, arg);
+}
+
+static void *
+run_bounded(void *arg)
+{
+	const struct bounded *work = arg;
+	sigset_t all;
+
+	(void)sigfillset(&all);
+	(void)pthread_sigmask(SIG_SETMASK, &all, NULL);
+	work->run(work->arg);
+	close(work->done);
+	return NULL;
+}
+
+bool
+task_within(int ms, void (*run)(void *), void *arg)
+{
+	static struct bounded work;
+	int ends[2] = { -1, -1 };
+	bool has_pipe = pipe2(ends, O_CLOEXEC) == 0, in_time = true;
+	pthread_t thread;
+
+	work = (struct bounded){ .run = run, .arg = arg, .done = ends[1] };
+	if (!has_pipe ||
+	    start(&thread, PTHREAD_CREATE_JOINABLE, run_bounded, &work) != 0) {
+		close(ends[1]);
+		run(arg);
+	} else if (poll(&(struct pollfd){ .fd = ends[0] }, 1, ms) != 0) {
+		pthread_join(thread, NULL);
+	} else {
+		in_time = false;
+	}
+	close(ends[0]);
+	return in_time;
 }
 
 void

@@ -3,11 +3,18 @@
 #ifndef TASK_H
 #define TASK_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
 /* Call RUN in a detached thread.  Returns 0, or an errno value. */
 int task_thread(void *(*run)(void *), void *arg);
+/*
+ * Call RUN, which may block in a dead mount, and return whether it has ended
+ * within MS.  If not, it goes on in a thread with ARG, and this function must
+ * not be called again.  Where no thread can be started, MS does not apply.
+ */
+bool task_within(int ms, void (*run)(void *), void *arg);
 /* The one mutex of a process. */
 void task_lock(void);
 void task_unlock(void);

@@ -63,11 +63,11 @@ waited() {
 }
 
 @test "a running job keeps its lock after a flush or an eviction" {
-	local forget holder caller
-	while IFS='|' read -r forget holder caller; do
+	local forget first second
+	while IFS='|' read -r forget first second; do
 		flush
-		hold_idle $holder
-		assert_survives "$forget" $caller
+		hold_idle $first
+		assert_survives "$forget" $second
 	done <<-END
 		flush||
 		evict||

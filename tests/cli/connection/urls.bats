@@ -73,7 +73,7 @@ refute_secret() { [[ $output$stderr != *hunter* ]] || fail "the password is in: 
 }
 
 @test "a password in the place of the user is refused without being shown" {
-	NETFLOCK_URL=redis://hunter2@127.0.0.1:$SERVER_PORT
+	export NETFLOCK_URL=redis://hunter2@127.0.0.1:$SERVER_PORT
 	try "$lock" -- echo ran
 	assert_status 78
 	assert_output ""

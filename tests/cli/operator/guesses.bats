@@ -43,7 +43,8 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 }
 
 @test "on a terminal, a guess is refused although its output goes into a pipe" {
-	NETFLOCK=bash by_hand -o pipefail -c '"$0" logs "$1" | tail' "$NETFLOCK" "$lock"
+	local program=$NETFLOCK
+	NETFLOCK=bash by_hand -o pipefail -c '"$0" logs "$1" | tail' "$program" "$lock"
 	assert_status 64
 	assert_said_only guessed-by-hand lock=logs
 }

@@ -23,6 +23,7 @@ from harness import (HERE, OPERATIONS, Record, Server, Tail,  # noqa: E402
 KEY = key_of('x')
 QUEUE, WAITERS = KEY + ':queue', KEY + ':waiters'
 TTL, SILENCE, ASK, HOLD, COOL = 20000, 5000, 30000, 8000, 9000
+RETURN = 12000
 CLIENTS = 3
 LENGTH = 24
 
@@ -156,7 +157,7 @@ class Model:
         held_back = self.state == 'held back'
         latest = max(self.fence, self.waited if held_back else 0)
         if latest > fence and not self.free():
-            return max(hold, self.held_for if held_back else HOLD), latest, 0
+            return max(hold, min(self.held_for, RETURN) if held_back else HOLD), latest, 0
         return knew
 
     def ask_again(self, t):
@@ -268,7 +269,7 @@ class Model:
                 self.kept = self.cool_since(a) if a['cools'] else 0
                 if till > self.now:
                     self.remember()
-                    self.state, self.waited = 'held back', 0
+                    self.state, self.waited, self.held_for = 'held back', 0, TTL
                     self.ends, self.kept = till, 0
             else:
                 word = 'lost'

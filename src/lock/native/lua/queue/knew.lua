@@ -41,7 +41,8 @@ function knew.update(ctx, request)
       holder = {fence = lock.fence, ends = ends}
     elseif latest > known_fence and not store.is_free(lock) then
       -- Held back, or kept by --min-hold.  The server may forget its next holder before the waiter has seen it.
-      known.hold = math.max(known.hold, lock.state == record.HELD_BACK and lock.tail.ttl or lock.tail.hold or 0)
+      local hold = lock.state == record.HELD_BACK and lock.tail.ttl or lock.tail.hold
+      known.hold = math.max(known.hold, math.min(hold or holders.RETURN_MS, holders.RETURN_MS))
       holder = {fence = string.format('%.0f', latest), ends = '0'}
     end
     known[i], texts[i] = holder, holder.fence .. '/' .. holder.ends

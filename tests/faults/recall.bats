@@ -16,7 +16,7 @@ setup() {
 	common_setup
 	$R FLUSHALL >/dev/null
 	IO=$(stretch 2000)
-	PATIENT="--io-timeout ${IO}ms --connect-timeout $((3 * IO))ms"
+	PATIENT="$LONG --io-timeout ${IO}ms --connect-timeout $((3 * IO))ms"
 }
 teardown() {
 	nodes_end
@@ -35,16 +35,18 @@ evict() {
 nothing_expires() { ! $R INFO keyspace | grep -q 'expires=[1-9]'; }
 
 # A holder renews as soon as it has subscribed, and that must not be what restores its lock.
-is_idle() { [ "$($R PUBSUB NUMSUB "netflock:{$lock}" | tail -n 1)" -gt 0 ] && ! asks_within 50; }
-asks_within() {
-	local before
-	before=$(scripts_run)
-	pause "$(lasting "$1")"
-	[ "$(scripts_run)" != "$before" ]
+have_renewed() {
+	netflock status --json "$lock" |
+		jq -e '[.. | objects | select(.ttl_ms) | .held_ms + .lease_ms > .ttl_ms + 50] | length > 0 and all' >/dev/null
 }
 hold_idle() {
 	hold "$lock" $LONG "$@"
-	wait_until is_idle
+	wait_until have_renewed
+}
+# A subscriber that never answers: $PID.  Its messages are in $OUT.
+subscribe() {
+	background redis-cli -s "$SERVER_DIR/s" SUBSCRIBE "netflock:{$lock}"
+	wait_for_line "$OUT" subscribe
 }
 
 # assert_survives FORGET [OPTION]...: after FORGET, a call with these options is skipped, and the holder ends well.
@@ -123,8 +125,7 @@ waited() {
 	assert_status 75
 	release_holder "$first"
 	assert_status 0
-	background redis-cli -s "$SERVER_DIR/s" SUBSCRIBE "netflock:{$lock}"
-	wait_for_line "$OUT" subscribe
+	subscribe
 	flush
 	waited -n --slots 2 --io-timeout "$(stretch 300)ms"
 	release_holder
@@ -138,7 +139,7 @@ waited() {
 	for form in 'exec 9>"$0"; "$NETFLOCK" -t 10m 9' '"$NETFLOCK" acquire -t 10m --pid $$ "$0"'; do
 		lock=$BATS_TEST_TMPDIR/${#form}
 		background sh -c "$form; exec sleep 600" "$lock"
-		wait_until is_idle
+		wait_until have_renewed
 		flush
 		try -n $PATIENT "$lock" -- true
 		assert_status 75
@@ -162,9 +163,8 @@ waited() {
 
 @test "a subscriber that does not answer delays one call, and refuses none" {
 	local options
-	background redis-cli -s "$SERVER_DIR/s" SUBSCRIBE "netflock:{$lock}"
-	wait_until is_idle
-	for options in '-n --io-timeout 300ms' "-w $(stretch 1000)ms --io-timeout 1m -t 10m"; do
+	subscribe
+	for options in "-n --io-timeout $(stretch 300)ms" "-w $(stretch 1000)ms --io-timeout 1m -t 10m"; do
 		flush
 		waited $options
 		[ "$output" -ge 300 ] || fail "$options: it waited $output ms"
@@ -177,8 +177,8 @@ waited() {
 }
 
 @test "a holder in another database neither refuses a call nor loses its lock" {
-	hold_idle -u "$NETFLOCK_URL?db=1"
-	waited -n --io-timeout 300ms
+	NETFLOCK_URL="$NETFLOCK_URL?db=1" hold_idle
+	waited -n --io-timeout "$(stretch 300)ms"
 	release_holder
 	assert_status 0
 	assert_equal "$(holder_stderr)" ""
@@ -207,9 +207,8 @@ waited() {
 }
 
 @test "a signal ends the wait for a forgotten holder" {
-	background redis-cli -s "$SERVER_DIR/s" SUBSCRIBE "netflock:{$lock}"
+	subscribe
 	local subscriber=$PID messages=$OUT
-	wait_until is_idle
 	background "$NETFLOCK" -t 1h --io-timeout 5m --connect-timeout 1h "$lock" -- echo ran
 	wait_for_line "$messages" 'free forgotten'
 	kill "$PID"
@@ -240,7 +239,7 @@ waited() {
 	export REDISCLI_AUTH=PASSWORD
 	hold "$lock" $LONG --user nf-run
 	unset REDISCLI_AUTH
-	wait_until is_idle
+	wait_until have_renewed
 	flush
 	REDISCLI_AUTH=PASSWORD try -n $PATIENT --user nf-run "$lock" -- true
 	assert_status 75
@@ -250,12 +249,12 @@ waited() {
 
 @test "a holder of the last release restores its lock at its next renewal, or reports the loss" {
 	use_release
-	old hold "$lock" -t 3s
-	wait_until is_idle
+	old hold "$lock" -t "$(lasting 3000)ms"
+	wait_until have_renewed
 	assert_survives flush
 	old hold_idle
 	flush
-	waited -n --io-timeout 100ms
+	waited -n --io-timeout "$(stretch 100)ms"
 	release_holder
 	assert_status 76
 }

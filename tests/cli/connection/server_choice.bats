@@ -115,7 +115,7 @@ all_refuse() {
 # Runs in a network namespace, which has the port 6379 to itself.
 with_local_server() {
 	ip link set lo up
-	"${REDIS_SERVER:-redis-server}" --bind 127.0.0.1 --save '' >server.log &
+	"$TESTS/tools/redis-server.sh" --bind 127.0.0.1 --save '' >server.log &
 	trap 'kill $!; wait' EXIT
 	./netflock --if-unreachable wait --wait 60 job echo ran
 }

@@ -190,6 +190,7 @@ below_gone_within() {
 
 @test "server paused beyond the lease: the last beat lies before the lease's end, whatever the command does" {
 	local how
+	netflock "$lock" true # on a new server, the first lease counts from before its wait for forgotten holders
 	for how in "" -t; do
 		: >"$UP.beat"
 		background "$NETFLOCK" $TERMS "$lock" "$TOOLS/beat" $how "$UP.beat" # -t: ignores TERM

@@ -15,7 +15,7 @@ The scenes, one after the other, each with a private server behind a proxy of it
              take them: two at once no longer than renewal + I/O timeout + grace, and nobody who was run into calls it a success
              (checker.py says what cannot be known if the server forgets again before it was asked)
     cache    the server is flushed, or a cache fills it and it evicts keys, while newcomers ask: never two at once, and no job is
-             stopped, unless its lock was taken in its first 0.1 s
+             stopped, unless its lock was taken in its first 0.1 s, before it had subscribed
 
 This describes the native backend.  For the others, backends.py says which faults and checks apply.  A fault that frees a held
 lock at once, such as the reset of a key, occurs only in "forgets".
@@ -254,6 +254,7 @@ class Scene:
         self.url = self.store.url(self.proxy_sockets)
         self.over, self.guard = threading.Event(), threading.Lock()
         self.runs, self.living, self.events, self.newcomers = [], {}, [], []
+        self.subscribed = {}  # {token: when the server first showed its subscription}
         self.amnesia = checker.Amnesia(renew=RENEW_MS / 1e3, io=io_ms / 1e3, kill=KILL_MS / 1e3, lease=TTL_MS / 1e3,
                                        restores=backend.restores)
         self.began = self.ended = 0.0
@@ -476,11 +477,16 @@ class Scene:
             self.amnesia.outages.append((begin, boottime()))
         self.forgotten(begin, *LOCKS)
 
+    def note_subscribers(self):
+        for channel in self.store.servers[0].probe("PUBSUB", "CHANNELS", "netflock:*:*") or []:
+            self.subscribed.setdefault(channel.rsplit(":", 1)[1], boottime())
+
     def do_flush(self):
         self.settled()
         self.happen("server flushed")
         begin = boottime()
         self.store.servers[0].probe("FLUSHDB")
+        self.note_subscribers()
         self.forgotten(begin, *LOCKS)
 
     def do_evict(self):
@@ -491,6 +497,7 @@ class Scene:
         with server.evicting(self.random.choice(["volatile-lru", "allkeys-random"])):
             for _ in range(self.random.randint(1, 8)):
                 server.fill()
+                self.note_subscribers()
                 self.forgotten(begin, *LOCKS)
                 self.pause(0.0, 0.1)
         for lock in LOCKS:
@@ -599,17 +606,24 @@ def judge_overlaps(scene, amnesia, metronome, tap):
 
 def judge_cache(scene, pairs, metronome, tap):
     def is_exposed(run):
-        late = metronome.worst(run.first, run.first + WARM_UP)
-        return checker.was_taken_early(run, scene.runs, scene.amnesia, WARM_UP + 0.05 * pace.factor() + late)
+        """On a busy machine a holder subscribes late, but none that the server has shown as subscribed is excused for that."""
+        least = WARM_UP + 0.05 * pace.factor() + metronome.worst(run.first, run.first + WARM_UP)
+        unsubscribed = scene.subscribed.get(run.beats[0][0], math.inf) - run.first
+        seconds = max(least, min(unsubscribed, WARM_UP + RECALL_MS / 1e3))
+        return checker.was_taken_early(run, scene.runs, scene.amnesia, seconds)
+
+    def is_excused(run):
+        """The release of an exposed run can also free the lock of its successor, if the server has lost that too."""
+        return is_exposed(run) or any(later is run and is_exposed(earlier) for _, earlier, later in pairs)
 
     def was_stalled(begin, end):
         return metronome.worst(begin, end) >= RECALL_MS / 2e3
 
-    counted = [p for p in pairs if not is_exposed(p[1]) and not was_stalled(p[2].began, p[2].first)]
+    counted = [p for p in pairs if not is_excused(p[1]) and not was_stalled(p[2].began, p[2].first)]
     tap.check(not counted, "cache: no call gets the lock of a running job",
               [f"{p[0] * 1e3:.1f} ms: {checker.story(p, scene.amnesia)}" for p in counted])
     stopped = [f"{r.name}: {r.said}" for r in scene.runs
-               if r.status == 76 and r.ran and not is_exposed(r) and not was_stalled(r.first, r.ended)]
+               if r.status == 76 and r.ran and not is_excused(r) and not was_stalled(r.first, r.ended)]
     tap.check(not stopped, "cache: no job is stopped", stopped)
 
 

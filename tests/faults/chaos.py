@@ -500,8 +500,9 @@ class Scene:
                 self.note_subscribers()
                 self.forgotten(begin, *LOCKS)
                 self.pause(0.0, 0.1)
-        for lock in LOCKS:
+        for lock in LOCKS:  # the locks' own writes have caused evictions until now
             self.taken(begin, lock)
+            self.amnesia.forgot[lock].append(boottime())
 
     def do_delete(self):
         self.settled()

@@ -21,7 +21,7 @@ setup() {
 	exec 9>"$lock"
 	netflock -n 9
 	for words in "-n $lock true" "-n -s $lock true" "-n --slots 2 $lock true" "-n --with $lock other true" \
-		"acquire -n --ttl 1m $lock" "-n --name $lock 8" '--crontab file --rerun shop/job'; do
+		"acquire -n --ttl 1m $lock" "-n --name $lock 8" "-n --with $lock 8" '--crontab file --rerun shop/job'; do
 		try $words 8>other 9>&-
 		assert_status 75
 		assert_matches "$stderr" "'$real' is held by" "$words"

@@ -51,6 +51,15 @@ scripts_run_are() { [ "$(scripts_run)" -ge "$1" ]; }
 # Wait until the server has run N scripts more: a renewal of a lease that is long enough changes nothing else.
 wait_for_scripts() { wait_until scripts_run_are $(($(scripts_run) + $1)); }
 
+# server_evict_until CMD...: the server evicts keys that expire, as a full cache does, until CMD succeeds.
+server_evict_until() {
+	$R CONFIG SET maxmemory-policy volatile-lru >/dev/null
+	$R CONFIG SET maxmemory 1 >/dev/null
+	wait_until "$@"
+	$R CONFIG SET maxmemory 0 >/dev/null
+	$R CONFIG SET maxmemory-policy noeviction >/dev/null
+}
+
 # Stop the server; $LEASE_END is when the lease ends that the holder has then, in ms of CLOCK_BOOTTIME.
 server_stop_under_lease() {
 	local began pause

@@ -24,14 +24,7 @@ teardown() {
 }
 
 flush() { $R FLUSHDB >/dev/null; }
-# Evict every key that expires.
-evict() {
-	$R CONFIG SET maxmemory-policy volatile-lru >/dev/null
-	$R CONFIG SET maxmemory 1 >/dev/null
-	wait_until nothing_expires
-	$R CONFIG SET maxmemory 0 >/dev/null
-	$R CONFIG SET maxmemory-policy noeviction >/dev/null
-}
+evict() { server_evict_until nothing_expires; }
 nothing_expires() { ! $R INFO keyspace | grep -q 'expires=[1-9]'; }
 
 # A holder renews as soon as it has subscribed, and that must not be what restores its lock.

@@ -242,20 +242,12 @@ is_dead_in_time_after() {
 	assert_free
 }
 
-# The server throws out what has an expiry, as a full cache does.
-evict() {
-	$R CONFIG SET maxmemory-policy volatile-ttl >/dev/null
-	$R CONFIG SET maxmemory 1 >/dev/null
-	wait_until lock_was_evicted
-	$R CONFIG SET maxmemory 0 >/dev/null
-	$R CONFIG SET maxmemory-policy noeviction >/dev/null
-}
 lock_was_evicted() { $R SET x y >/dev/null 2>&1; [ "$($R EXISTS "netflock:{$lock}")" = 0 ]; }
 
 @test "the lock is evicted from a full cache, and nobody comes: it is restored" {
 	hold "$lock" $TERMS
 	wait_until renewing
-	evict
+	server_evict_until lock_was_evicted
 	wait_until holder_said restored
 	release_holder "$HOLDER" 5
 	assert_status 5

@@ -436,7 +436,6 @@ listing_open_crontab(
 	} else {
 		status_crontab_details(begin_item(l, v), fleet, &hosts);
 		l->crontab_jobs = new_table(l, &status_job_table);
-		l->has_tolerated = false;
 	}
 }
 
@@ -451,14 +450,8 @@ listing_add_crontab_job(void *listing, const struct view *job)
 		json_close(&l->crontab_json, '{');
 	} else {
 		l->out.failed |= status_job_row(&l->crontab_jobs, job) == -1;
-		l->has_tolerated |= status_job_is_tolerated(job);
 	}
 }
-
-static const char how_to_get_alarm[] =
-    "\nThe result 'exit N' raises no alarm. To get one, make the job "
-    "exclusive:\nput a comment '# netflock: NAME' above its line (see "
-    "netflock-crontab(5)).\n";
 
 void
 listing_close_crontab(struct listing *l)
@@ -471,7 +464,5 @@ listing_close_crontab(struct listing *l)
 		text_put(&l->out, "\n");
 		table_sort(&l->crontab_jobs);
 		table_write(&l->crontab_jobs, l->crontab_jobs.used, &l->out);
-		if (l->has_tolerated)
-			text_put(&l->out, how_to_get_alarm);
 	}
 }

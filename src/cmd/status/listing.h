@@ -47,7 +47,6 @@ struct listing {
 	struct fleet_metrics fleet_metrics;
 	struct table crontab_jobs; /* of the crontab that is open, as text */
 	struct json crontab_json;  /* or as JSON */
-	bool has_tolerated;	   /* one of those rows says "exit N" */
 	struct text alarms; /* to be sorted: each a name, NUL, its text, NUL */
 	size_t alarm_count;
 	size_t shown; /* items and rows so far */

@@ -73,8 +73,6 @@ void status_lock_json(struct json *j, const struct view *v);
 extern const struct table status_job_table;
 int status_job_row(struct table *t, const struct view *v);
 void status_job_json(struct json *j, const struct view *v);
-/* Whether its row says "exit N" (rules.md: a tolerated status). */
-bool status_job_is_tolerated(const struct view *v);
 /* One line about a job that fails --check, or --max-age. */
 void status_job_unhealthy(
     struct text *out, const struct connection *server, const struct view *v);

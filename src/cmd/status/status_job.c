@@ -97,8 +97,9 @@ real_status(const struct view *v)
 	return run->status;
 }
 
-bool
-status_job_is_tolerated(const struct view *v)
+/* rules.md: a stored exit status */
+static bool
+is_tolerated(const struct view *v)
 {
 	return v->last_run == &v->lock->summary.success && real_status(v) > 0;
 }
@@ -106,7 +107,7 @@ status_job_is_tolerated(const struct view *v)
 static const char *
 result_colour(const struct view *v)
 {
-	if (status_job_is_tolerated(v))
+	if (is_tolerated(v))
 		return "33";
 	return v->last_run == &v->lock->summary.success ? "32" : "31";
 }
@@ -116,7 +117,7 @@ static void
 put_result(struct text *out, const struct view *v)
 {
 	int64_t status = v->last_run != NULL ? real_status(v) : 0;
-	const char *word = status_job_is_tolerated(v) ? "exit" : result_word(v);
+	const char *word = is_tolerated(v) ? "exit" : result_word(v);
 
 	text_put(out, word != NULL ? word : "-");
 	if (status > 0)

@@ -80,8 +80,6 @@ judge_run(const struct plan *p, struct plan_verdict *v)
 		v->status = STATUS_LOST;
 	}
 	v->tolerated = is_tolerated(p, v);
-	if (v->tolerated)
-		v->run_status = STATUS_OK;
 	v->once = p->policy->once && v->run_status == STATUS_OK;
 	v->failed_early =
 	    p->returns_early && p->lock == PLAN_HELD && v->run_status > 0;

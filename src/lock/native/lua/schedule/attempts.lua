@@ -41,8 +41,6 @@ local function released(run)
   restore_claim(call, run)
   local last = with_status(job.last, run)
   if last and call.attempts > 1 and run.tail.shut_down then last.id = last.id .. calls.STOPPED end
-  -- rules.md: a tolerated status
-  if last and run.tail.tolerated then last.id = last.id .. '/' .. run.tail.tolerated end
   job.last, job.before = last or job.last, with_status(job.before, run) or job.before
   -- rules.md: the last attempt decides
   local another_ended_meanwhile = job.result and job.result.ended >= math.floor(run.fence / 1000)

@@ -22,7 +22,6 @@
 --   requested_ttl  the client's ttl, if the stored one is longer
 --   reset_by       who has reset the lock, and why
 --   status         the exit status, with the ms that the run `ran` and `waited`; all are strings
---   tolerated      the real exit status, if `status` is '0' in its place
 --   shut_down      the run has failed because a shutdown stopped it
 --   late           the run ended within its lease, but its release was sent after that
 --   uncounted      the release could not write the summary
@@ -42,9 +41,8 @@ local function decode_notes(tail, at)
       local ms = tonumber(value)
       tail.keep_summary = ms ~= nil and (ms < 10000000000000 and ms or 10000000000000)
     elseif letter == 'r' then
-      local exit, shut_down
-      tail.status, tail.ran, tail.waited, exit, shut_down = value:match('^(%d+) (%S+) ?(%S*) ?(%d*) ?(1?)')
-      if tail.status == '0' and exit ~= '' and exit ~= '0' then tail.tolerated = exit end
+      local shut_down
+      tail.status, tail.ran, tail.waited, shut_down = value:match('^(%d+) (%S+) ?(%S*) ?%d* ?(1?)')
       if shut_down == '1' then tail.shut_down = true end
     elseif letter == 'd' then tail.due = value
     elseif letter == 'v' then tail.advisory = tail.limit == 0

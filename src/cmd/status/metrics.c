@@ -72,7 +72,7 @@ static const struct {
 	[OVERDUE] = { "overdue", "gauge",
 	    "1 if the next due time is more than the grace ago.", NULL, false },
 	[FAILED] = { "failed", "gauge",
-	    "1 if the last attempt failed, and no later run succeeded.", NULL,
+	    "1 if the last attempt failed, or the job is broken.", NULL,
 	    false },
 	[PAUSED] = { "paused", "gauge", "1 while the job is paused.", NULL,
 	    false },

@@ -18,11 +18,10 @@ end
 -- The TAIL of a request as it is stored: with the settings of the job KEYS[1], and without the note
 -- that changes them.  SAVE stores that change.
 local function apply(tail, save)
-  if tail.limit ~= 1 and jobs.schedule(KEYS[1]).is_defined and require('schedule/is_reader')(KEYS[1], tail) then
-    tail = require('storage/tail_writer').with_note(tail, 'keep_summary', false)
-  end
-  if not read(KEYS[1]) and not tail.settings then return tail end
-  return require('history/settings_codec').merge(tail, save)
+  if read(KEYS[1]) or tail.settings then tail = require('history/settings_codec').merge(tail, save) end
+  -- rules.md: only its own runs
+  if tail.due or tail.keep_summary == false or not jobs.schedule(KEYS[1]).is_defined then return tail end
+  return require('storage/tail_writer').with_note(tail, 'keep_summary', false)
 end
 
 return {cache = cache, read = read, apply = apply}

@@ -66,7 +66,7 @@ return function(locks, run, found)
     if holder then holder.tail = holder.tail == sent and run.tail or final_tail(holder.tail, run) end
   end
   -- The summary and the success prefer the stored tail, which has the job's settings even if their key
-  -- is unavailable.  For a sharer, only the request's tail shows whether it is a reader now (is_reader.lua).
+  -- is unavailable.  For a sharer, only the request's tail shows whether the job has a schedule now.
   local is_exclusive = first == locks[1]
   local tail = is_exclusive and not first.tail.damaged and first.tail or run.tail
   if found.moving and run.schedule then first.may_be_scheduled = true end

@@ -33,8 +33,9 @@ local function chosen_keep_summary(key)
 end
 
 -- Remove the definition, or a damaged schedule; returns whether there was one.  The claims stay, so
--- that a host that still calls does not repeat a run.
-local function unschedule(key)
+-- that a host that still calls does not repeat a run.  The last one gets the fence of LOCK, which tells
+-- readers that nothing has run since, so that a failure in the summary is that of a dropped job.
+local function unschedule(key, lock)
   local job = schedules.read(key)
   if not job then
     local stored = jobs.schedule(key)
@@ -43,6 +44,10 @@ local function unschedule(key)
   end
   if job.definition.rule == '' then return false end
   schedules.begin_if_needed(job, 0)
+  local last = job.last
+  if lock and last.status ~= '-' and tonumber(lock.fence) > tonumber(last.fence) then
+    job.last = {due = last.due, count = last.count, status = last.status, fence = lock.fence, id = last.id}
+  end
   job.definition = {rule = ''}
   schedules.write(job)
   return true
@@ -64,10 +69,10 @@ end
 
 -- No crontab lists the job any more, so let its keys expire.
 function lifecycle.drop(key)
-  if not unschedule(key) then return end
   local lock = store.read(key)
+  if not unschedule(key, lock) then return end
   if lock then
-    -- The last record tells readers that a failure in the summary is that of a dropped job.
+    -- Readers need its fence for as long as the summary lasts.
     lock.keep_summary = chosen_keep_summary(key)
     expire(key, LOCK, retention.of_record(lock))
   end

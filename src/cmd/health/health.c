@@ -33,6 +33,8 @@ health_colour(const struct view *v)
 void
 health_defect(struct text *out, const struct view *v)
 {
+	const struct snapshot_zone *zones = v->lock->schedule.zones;
+
 	switch (v->defect) {
 	case VIEW_SOUND:
 		break;
@@ -48,6 +50,11 @@ health_defect(struct text *out, const struct view *v)
 	case VIEW_CLAIM_AHEAD:
 		text_put(
 		    out, "its last due time is ahead of the server's clock");
+		break;
+	case VIEW_ZONES_DIFFER:
+		PRINT(out, "the time zones of ", zones[0].host, " (",
+		    zones[0].name, ") and ");
+		PRINT(out, zones[1].host, " (", zones[1].name, ") differ");
 		break;
 	}
 }

@@ -25,7 +25,8 @@ enum view_defect {
 	VIEW_LOCK_DAMAGED, /* see lock->bad_key */
 	VIEW_KEY_DAMAGED,  /* see lock->damaged */
 	VIEW_SCHEDULE_UNREADABLE,
-	VIEW_CLAIM_AHEAD
+	VIEW_CLAIM_AHEAD,
+	VIEW_ZONES_DIFFER /* rules.md: one time zone */
 };
 
 struct view {

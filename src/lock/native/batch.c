@@ -14,6 +14,7 @@
 #include "lock/native/netflock_snapshot.h"
 #include "lock/native/parts.h"
 #include "lock/native/record.h"
+#include "lock/native/zones.h"
 #include "lock/walk.h"
 #include "redis/session/session.h"
 
@@ -72,7 +73,7 @@ report_lock(
 static size_t
 read_count(const struct batch *b)
 {
-	return b->server->summaries ? PARTS_PAUSE + 1 : PARTS_QUEUE + 1;
+	return b->server->summaries ? PARTS_ZONES + 1 : PARTS_QUEUE + 1;
 }
 
 static void
@@ -113,6 +114,7 @@ read_job(struct batch *b, struct candidate *c)
 
 	c->close = claim_parse(&c->in, record_text(b->replies[PARTS_SCHEDULE]),
 	    record_text(b->replies[PARTS_PAUSE]));
+	zones_apply(&c->in, record_text(b->replies[PARTS_ZONES]));
 	return whole || b->server->no_runs;
 }
 

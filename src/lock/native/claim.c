@@ -42,9 +42,14 @@ void
 claim_format(char dst[static CLAIM_ARGUMENT], const struct claim_call *call)
 {
 	const struct schedule *s = call->schedule;
-	size_t len = (size_t)snprintf(dst, CLAIM_ARGUMENT, "%" PRId64 " %d ",
-	    call->due_ms, call->attempts);
+	char expected[24] = "";
+	size_t len;
 
+	if (call->expected_ms > 0)
+		snprintf(
+		    expected, sizeof(expected), "/%" PRId64, call->expected_ms);
+	len = (size_t)snprintf(dst, CLAIM_ARGUMENT, "%" PRId64 "%s %d ",
+	    call->due_ms, expected, call->attempts);
 	if (s != NULL)
 		len += (size_t)snprintf(dst + len, CLAIM_ARGUMENT - len,
 		    "%" PRId64 " %s %s %.*s", call->grace_ms, s->zone.rule,
@@ -65,6 +70,9 @@ claim_argument(char dst[static CLAIM_ARGUMENT], const struct lock_request *want)
 		return;
 	call.schedule = want->keeps_definition ? NULL : want->schedule;
 	call.attempts = want->rerun ? 0 : want->attempts;
+	if (call.schedule != NULL && !want->rerun)
+		call.expected_ms =
+		    schedule_next(call.schedule, want->due_ms) + want->grace_ms;
 	call.host = want->owner->host;
 	call.programs = list_programs(programs, want);
 	claim_format(dst, &call);

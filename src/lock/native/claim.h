@@ -18,7 +18,8 @@ struct lock_request;
 struct claim_call {
 	const struct schedule *schedule; /* NULL keeps the stored definition */
 	int64_t due_ms, grace_ms;
-	int attempts; /* 0: a rerun */
+	int64_t expected_ms; /* by when this host calls again; 0: unknown */
+	int attempts;	     /* 0: a rerun */
 	const char *host, *programs;
 };
 

@@ -9,6 +9,7 @@ const struct parts_entry parts[PARTS_FOREIGN + 1] = {
 	[PARTS_SUMMARY] = { ":freed:#summary", "string", "summary" },
 	[PARTS_SCHEDULE] = { ":freed:#schedule", "string", "schedule" },
 	[PARTS_PAUSE] = { ":freed:#pause", "string", "pause" },
+	[PARTS_ZONES] = { ":freed:#zones", "string", "zones" },
 	[PARTS_HISTORY] = { ":history", "list", "history" },
 	[PARTS_FAILURES] = { ":freed:#failures", "list", "failures" },
 	[PARTS_WAITERS] = { ":waiters", "hash", NULL },

@@ -9,6 +9,7 @@ enum parts_id {
 	PARTS_SUMMARY,
 	PARTS_SCHEDULE,
 	PARTS_PAUSE,
+	PARTS_ZONES,
 	PARTS_HISTORY, /* from here on, a listing does not always read them */
 	PARTS_FAILURES,
 	PARTS_WAITERS,

@@ -10,7 +10,7 @@
 -- the runs, whether the exclusive holder is subscribed, and, unless RUNS is 0, the summary, the
 -- schedule, the failures and the pauses.  With OUTPUT, the failures end with the records that have one.
 -- If the history or the failures are damaged, the next element is the reply 'foreign' for that key.
--- If runs have piled up, that element may be empty, and their number follows.
+-- Otherwise it is empty.  Then come the number of runs that have piled up, and the differing time zones.
 -- A sharer or a waiter is {id, text, subscribed, score}.
 
 local clock = require('storage/clock')
@@ -119,10 +119,10 @@ for _, suffix in ipairs(ARGV[5] == '1' and {jobs.FAILURE_OUTPUT, jobs.RUN_OUTPUT
   kept[#kept + 1] = redis.call('GET', key .. suffix) or nil
 end
 local sharer_count = redis.call('ZCARD', key .. ':leases')
-local piled_up = schedule ~= '' and sharer_count > 0 and require('schedule/pile').find(key, 0) or nil
+local piled_up = schedule ~= '' and sharer_count > 0 and require('schedule/pile').find(key, 0) or 0
 return {'lock', clock.now, text,
   describe(sharers(), sharer_in), sharer_count,
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
   history, subscribed(holder), run_count ~= 0 and parts.text(key, jobs.SUMMARY) or '',
   schedule, kept, schedule ~= '' and parts.text(key, jobs.PAUSE) or '',
-  damaged_history or damaged_failures or piled_up and {}, piled_up}
+  damaged_history or damaged_failures or {}, piled_up, schedule ~= '' and parts.text(key, jobs.ZONES) or ''}

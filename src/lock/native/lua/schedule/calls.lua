@@ -2,6 +2,7 @@
 -- A call is the argument SCHEDULE of a request (protocol.md, "The schedule"):
 --
 --   due, attempts   the due time, and how many attempts it may have
+--   expected_by     when the host should have called for the next due time, or nil
 --   rerun           one more attempt is wanted, even if the due time is claimed
 --   definition      as in schedules.lua
 --   host, programs  the client's host and, if it sends them, the programs of its command
@@ -14,10 +15,18 @@ local STOPPED = '/stopped'
 
 -- The call in TEXT, without its job; nil if it is invalid.
 local function decode(text)
-  local due, attempts, rule, newline, host, rest = text:match('^(%d+) (%d+) ([^\n]*)(\n?)([^\n]*)(.*)$')
+  local due, expected_by, attempts, rule, newline, host, rest =
+    text:match('^(%d+)/?(%d*) (%d+) ([^\n]*)(\n?)([^\n]*)(.*)$')
   if not due or #text > 2048 then return nil end
-  return {due = due + 0, attempts = attempts + 0, rerun = attempts == '0',
+  return {due = due + 0, expected_by = tonumber(expected_by), attempts = attempts + 0, rerun = attempts == '0',
     definition = {rule = rule, host = newline ~= '' and host}, host = host, programs = rest ~= '' and rest:sub(2)}
+end
+
+-- Whether JOB has a definition, and its time zone is not that of CALL.
+local function changes_zone(call, job)
+  if job.definition.rule == '' or job.definition.rule == call.definition.rule then return false end
+  local rules = require('schedule/rules')
+  return rules.decode(job.definition.rule).zone ~= rules.decode(call.definition.rule).zone
 end
 
 -- The call, or nil and the reply that refuses the request.
@@ -27,7 +36,8 @@ local function read(text)
   local job = schedules.read(KEYS[1])
   if not job then return nil, require('storage/parts').refuse(KEYS[1] .. require('storage/jobs').SCHEDULE) end
   if not job.last then job.definition = call.definition end
-  if call.definition.rule == '' then call.definition = job.definition end
+  -- A rerun may come from any machine (rules.md: one time zone).
+  if call.definition.rule == '' or call.rerun and changes_zone(call, job) then call.definition = job.definition end
   schedules.begin_if_needed(job, call.due)
   -- An older claim in place of the last one would let that due time start again.
   if call.rerun and job.last.count > 0 then call.due = math.max(call.due, job.last.due) end

@@ -42,8 +42,15 @@ local function acquired(call, request, reply)
   local job, word = call.job, reply[1]
   if reply.err or word == 'foreign' or word == 'ahead' then return end
   -- A request that had the lock already has no verdict.
-  if word == 'held' and call.verdict and call.verdict.unclaimed then calls.claim(call, request.id, reply[2]) end
+  local claims = word == 'held' and call.verdict and call.verdict.unclaimed
+  if claims then calls.claim(call, request.id, reply[2]) end
   local redefines = job.definition.rule ~= call.definition.rule
+  if call.expected_by then
+    local zones = redis.pcall('GET', job.key .. jobs.ZONES)
+    if zones or redefines then require('schedule/zones')(call, type(zones) == 'string' and zones or '') end
+    -- The definition names a host that still calls (rules.md: one time zone).
+    if claims and not redefines then job.definition.host = call.host end
+  end
   if call.programs then reply[#reply + 1] = own_programs(call) or '' end
   reply[#reply + 1] = redefines and schedules.encode_definition(job.definition) or ''
   if redefines then

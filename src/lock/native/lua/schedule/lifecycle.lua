@@ -92,6 +92,7 @@ function lifecycle.retire(lock)
     history.archive(lock.key, last_run, 0)
   end
   if was_scheduled then expire(lock.key, LOCK, retention.of_record(lock)) end
+  delete(lock.key, {jobs.ZONES})
   return delete(lock.key, RECORDS) + delete(lock.key, RESULTS) > 0 or was_scheduled
 end
 

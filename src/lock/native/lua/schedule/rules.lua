@@ -4,13 +4,13 @@
 
 local rules = {}
 
--- The `grace` in ms, the `schedule` and the number of its `expressions`, and in `times` all that
--- decides the due times.
+-- The `grace` in ms, the `zone` and its `zone_name`, the `schedule` and the number of its `expressions`,
+-- and in `times` all that decides the due times.
 function rules.decode(rule)
-  local grace, zone, expressions = rule:match('^(%S+) (%S+) %S+(.*)$')
+  local grace, zone, zone_name, expressions = rule:match('^(%S+) (%S+) (%S+)(.*)$')
   local _, semicolons = rule:gsub(';', '')
   return {grace = tonumber(grace or ''), expressions = semicolons + 1, times = zone and zone .. expressions or rule,
-    schedule = expressions and expressions:sub(2)}
+    zone = zone, zone_name = zone_name, schedule = expressions and expressions:sub(2)}
 end
 
 return rules

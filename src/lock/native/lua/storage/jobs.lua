@@ -21,6 +21,7 @@ return {
   SUMMARY = ':freed:#summary',
   SCHEDULE = SCHEDULE,
   PAUSE = ':freed:#pause',
+  ZONES = ':freed:#zones',
   PILE = ':freed:#pile',
   SETTINGS = ':freed:#retention',
   FAILURES = ':freed:#failures',

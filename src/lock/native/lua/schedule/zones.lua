@@ -1,0 +1,50 @@
+-- SPDX-License-Identifier: MIT
+-- The hosts of a job whose time zones differ (protocol.md, "Time zones").  An entry has a `host`, the `rule` and
+-- the `name` of its zone, and the time `till` which that host is expected to call again.
+
+local jobs = require('storage/jobs')
+local now = require('storage/clock').now
+local rules = require('schedule/rules')
+
+local function entry_of(definition, till)
+  local decoded = rules.decode(definition.rule)
+  return decoded.zone and definition.host
+    and {till = till, rule = decoded.zone, name = decoded.zone_name, host = definition.host}
+end
+
+-- The entries in TEXT that have not expired, by host.
+local function decode(text)
+  local entries = {}
+  for till, rule, name, host in text:gmatch('(%d+) (%S+) (%S+) ([^\n]*)\n') do
+    if tonumber(till) > now then entries[host] = {till = tonumber(till), rule = rule, name = name, host = host} end
+  end
+  return entries
+end
+
+-- Store ENTRIES for as long as two of them differ.
+local function write(key, entries)
+  local list, lines, differs_till = {}, {}, nil
+  for _, entry in pairs(entries) do list[#list + 1] = entry end
+  table.sort(list, function(a, b) return a.till > b.till or a.till == b.till and a.host < b.host end)
+  for i, entry in ipairs(list) do
+    lines[i] = string.format('%.0f ', entry.till) .. entry.rule .. ' ' .. entry.name .. ' ' .. entry.host .. '\n'
+    if not differs_till and entry.rule ~= list[1].rule then differs_till = entry.till end
+  end
+  if not differs_till then return redis.pcall('DEL', key) end
+  require('storage/expiring').try_set(key, table.concat(lines), string.format('%.0f', differs_till - now))
+end
+
+-- Note the zone of CALL.  TEXT is the stored key, or empty.
+return function(call, text)
+  local own, previous = entry_of(call.definition, call.expected_by), entry_of(call.job.definition, call.expected_by)
+  if not own or own.till <= now then return end
+  local entries = decode(text)
+  -- Nothing is stored while the hosts agree, and a host with 1.6.0 stores only its definition.
+  if previous and previous.rule ~= own.rule then
+    local known = entries[previous.host]
+    previous.till = math.max(previous.till, known and known.till or 0)
+    entries[previous.host] = previous
+  end
+  entries[own.host] = own
+  write(call.job.key .. jobs.ZONES, entries)
+end

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/native/zones.h"
+
+#include <string.h>
+
+#include "lock/native/record.h"
+
+struct entry {
+	struct snapshot_text rule, name, host;
+};
+
+/* Take "UNTIL RULE ZONE HOST" off LEFT.  Returns whether it is well formed. */
+static bool
+take_entry(struct entry *e, struct snapshot_text *left)
+{
+	struct snapshot_text line = record_until(left, '\n');
+	int64_t until = record_number(&line);
+
+	e->rule = record_until(&line, ' ');
+	e->name = record_until(&line, ' ');
+	e->host = line;
+	return until >= 0 && e->name.len > 0;
+}
+
+static struct snapshot_zone
+copy_zone(struct snapshot *in, const struct entry *e)
+{
+	return (struct snapshot_zone){ .host = snapshot_copy(
+					   in, e->host.data, e->host.len),
+		.name = snapshot_copy(in, e->name.data, e->name.len) };
+}
+
+void
+zones_apply(struct snapshot *in, struct snapshot_text text)
+{
+	struct entry first, other;
+
+	if (!take_entry(&first, &text))
+		return;
+	while (take_entry(&other, &text)) {
+		if (other.rule.len != first.rule.len ||
+		    memcmp(other.rule.data, first.rule.data, first.rule.len) !=
+			0) {
+			in->schedule.zones[0] = copy_zone(in, &first);
+			in->schedule.zones[1] = copy_zone(in, &other);
+			return;
+		}
+	}
+}

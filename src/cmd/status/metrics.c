@@ -146,6 +146,9 @@ running_ms(const struct snapshot *lock)
 	if (h == NULL || h->state != SNAPSHOT_HELD || h->failed ||
 	    h->kind != SNAPSHOT_COMMAND || h->limit != 1)
 		return ABSENT;
+	/* rules.md: only its own runs */
+	if (lock->schedule.known && h->due < 0)
+		return ABSENT;
 	/* Of several locks, the first names the job. */
 	if (snapshot_name(&h->names, &at, &job) &&
 	    !span_is((struct span){ job.data, job.len }, lock->name))

@@ -51,12 +51,12 @@ assert_history() { # ARGUMENTS STATUSES
 	assert_history shop/job '3 0'
 }
 
-@test "a plain line reports after the end of its lease, and keeps a tolerated status" {
+@test "a plain line reports after the end of its lease, and keeps its status" {
 	crontab 'MAILTO=""' "* * * * * ./note run; $BLOCK; exit 3"
 	end_in_outage --as-cron
 	await_expiry "$(names)"
 	assert_reported 0
-	assert_alarms
+	assert_job 'failure 3 0 1 0' "$(names)"
 	assert_history "$(names)" 3
 }
 

@@ -84,7 +84,7 @@ assert_no_failure() {
 	assert_output_matches "^$lock: failed with status 76"
 }
 
-@test "a tolerated status raises no alarm" {
+@test "the failure of a plain line shows at once too, and its pass succeeds" {
 	printf '%s\n' 'MAILTO=""' "HOME=$PWD" \
 		'* * * * * timeout 600 sh -c "(trap \"\" TERM; exec sleep 600) & echo \$! >step; wait" >/dev/null 2>&1' >jobs.cron
 	background "$NETFLOCK" --crontab jobs.cron --as-cron -x "$lock"
@@ -95,9 +95,10 @@ assert_no_failure() {
 	finish
 	assert_status 0
 	lock=$(netflock status --names "$lock/*")
-	assert_no_failure ok
+	wait_until has_failed
+	run -1 netflock status --check
 	end_survivor
-	assert_job 'success 124 1 0 0'
+	assert_job 'failure 124 0 1 0'
 }
 
 @test "--wait-all raises no alarm, nor does a daemon that has the descriptor" {

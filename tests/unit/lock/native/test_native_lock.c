@@ -237,8 +237,6 @@ static const struct {
 	    .request = RELEASE("7 e r126 0 0| 0") },
 	{ .call = { RUN(.status = 127) },
 	    .request = RELEASE("7 e r127 0 0| 0") },
-	{ .call = { RUN(.ran_ms = 3, .waited_ms = 4, .tolerated_status = 1) },
-	    .request = RELEASE("7 e r0 3 4 1 0| 1") },
 	{ .call = { RUN(.status = 143, .shut_down = true) },
 	    .request = RELEASE("7 e r143 0 0 0 1| 1") },
 	{ .call = { RUN(.output = "a\0b", .output_len = 3) },

@@ -362,7 +362,7 @@ TEST(the_release_records_how_the_run_has_ended)
 		{ .name = "a tolerated status",
 		    .policy.tolerant = true,
 		    .plan = { RAN, .wstatus = EXITED(3) },
-		    .run = { .tolerated_status = 3, TAIL } },
+		    .run = { .status = 3, TAIL } },
 		{ .name = "a shutdown",
 		    .plan = { RAN, .wstatus = EXITED(1), .shut_down = true },
 		    .run = { .status = 1, .shut_down = true, TAIL } },
@@ -386,7 +386,6 @@ TEST(the_release_records_how_the_run_has_ended)
 	for (const struct ending *e = runs; e < runs + COUNT(runs); e++) {
 		end(e);
 		CHECK(e->name, t.run.status, e->run.status);
-		CHECK(e->name, t.run.tolerated_status, e->run.tolerated_status);
 		CHECK(e->name, t.run.shut_down, e->run.shut_down);
 		CHECK(e->name, t.run.lost, e->run.lost);
 		CHECK(e->name, t.run.ran_ms, e->run.ran_ms);

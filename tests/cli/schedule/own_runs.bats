@@ -1,0 +1,101 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=schedule,operator,releases
+# Other commands under the lock of a scheduled job neither end its alarm nor raise one.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # lists of options
+load ../common
+load ../crontab
+load ../../interop/released
+
+# What a monitor sees of the job, by name and in a listing.
+monitored() {
+	local operand
+	for operand in "$lock" '*'; do
+		netflock status -q --check "$operand" || echo "the check fails"
+		netflock status -q --max-age 1h "$operand" || echo "--max-age fails"
+		netflock status --prometheus "$operand" | grep -E '^netflock_(failed|last_|runs_total|running)'
+	done
+}
+assert_check() { # STATUS
+	run "-$1" netflock status --check "$lock"
+	run "-$1" netflock status --check
+}
+
+@test "no other command changes the check, --max-age or the metrics of a job" {
+	local row before
+	for row in '0 -x' '3 -x' '3 -s' '3 --slots=2' '0 --keep-history=0'; do
+		$R FLUSHALL
+		EXIT=${row% *} fire "$NIGHTLY" ${row#* }
+		before=$(monitored)
+		for other in "$lock true" "$lock false" "-s $lock true" "--slots 2 $lock false" "$lock ./missing" \
+			"--with $lock other true"; do
+			lock=other try $other
+			netflock reset -q --retire other || :
+			assert_equal "$(monitored)" "$before" "$row, after $other"
+		done
+		hold "$lock"
+		try -n "$lock" true
+		assert_equal "$(monitored)" "$before" "$row, beside a holder and a skip"
+		kill_holder
+		netflock reset --now "$lock"
+		netflock "$lock" true
+		assert_equal "$(monitored)" "$before" "$row, after a holder has died"
+	done
+}
+
+@test "a rerun repairs the job, and the history has the other command too" {
+	EXIT=3 fire "$NIGHTLY"
+	netflock "$lock" true
+	assert_check 1
+	run -1 netflock status --max-age 1h "$lock"
+	fire "$NIGHTLY" --rerun
+	assert_check 0
+	netflock status --max-age 1h "$lock"
+	assert_job 'success 0 1 1 0'
+	assert_equal "$(netflock history --json "$lock" | jq -c 'map(.status)')" '[0,0,3]'
+}
+
+@test "a command of the last release does not end the alarm after a failure, a failed start or a death" {
+	local writer
+	use_release_with_clock
+	for writer in old new; do
+		$R FLUSHALL
+		clock 03:15
+		EXIT=3 $writer fire "$NIGHTLY"
+		old netflock "$lock" true
+		assert_check 1
+		clock 03 03:15
+		$writer try --schedule "$NIGHTLY" "$lock" -- ./missing
+		old netflock "$lock" true
+		assert_check 1
+		$writer hold "$lock" --schedule "$NIGHTLY"
+		kill_holder
+		clock 03 04:15
+		old netflock "$lock" true
+		assert_check 1
+		$writer fire "$NIGHTLY" --rerun
+		old try "$lock" false
+		assert_check 0
+	done
+}
+
+@test "the last release keeps the alarm after a command of this one" {
+	use_release_with_clock
+	EXIT=3 old fire "$NIGHTLY"
+	netflock "$lock" true
+	old assert_check 1
+}
+
+@test "a failed job raises no alert once it is dropped, and then counts any command" {
+	lock=shop/job
+	crontab 'MAILTO=""' "$(entry job "$NIGHTLY" '' 'exit 3')"
+	pass
+	netflock "$lock" true
+	crontab "$(entry other "$NIGHTLY")"
+	clock 03:16
+	quiet_pass
+	assert_equal "$(netflock status --prometheus "$lock" | grep '^netflock_failed')" 'netflock_failed{lock="shop/job"} 0'
+	try "$lock" false
+	assert_job 'failure 1 0 2 0'
+	assert_equal "$(netflock status --prometheus "$lock" | grep -c '^netflock_failed')" 0
+}

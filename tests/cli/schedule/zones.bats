@@ -1,0 +1,111 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=schedule,operator,releases
+# A job with --schedule is broken while its hosts use different time zones.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load ../common
+load ../crontab
+load ../../interop/released
+
+BERLIN=Europe/Berlin
+SCHEDULE=$NIGHTLY
+
+# call 'DAY TIME' HOST ZONE HEALTH [OPTION]...: at that time in UTC, the host calls the job, which then has HEALTH.
+call() {
+	clock "${1% *}" "${1#* }"
+	TZ=$3 run "$WITH_HOSTNAME" "$2" "$NETFLOCK" -E 0 --schedule "$SCHEDULE" "${@:5}" "$lock" true
+	assert_status 0
+	assert_health "$1" "$4"
+}
+assert_health() { # 'DAY TIME' HEALTH
+	clock "${1% *}" "${1#* }"
+	assert_equal "$(NETFLOCK=$READER job .health) $(NETFLOCK=$READER job .health '*')" "$2 $2" "the health at $1"
+}
+setup() {
+	crontab_setup
+	READER=$NETFLOCK
+}
+
+@test "the check names two hosts and their zones, and the job has still succeeded" {
+	call '03 02:15' a $BERLIN ok
+	call '03 03:15' b UTC broken
+	try status --check
+	assert_status 1
+	assert_output_matches "^$lock: broken: the time zones of a \(Europe/Berlin\) and b \(UTC\) differ; last success"
+	netflock status --prometheus | grep '^netflock_failed.* 1$'
+	netflock status --max-age 1h
+	netflock reset --retire "$lock"
+	call '03 03:16' b UTC ok
+}
+
+@test "the alarm lasts until the last host has changed" {
+	call '03 02:15' a $BERLIN ok
+	call '03 03:15' b UTC broken
+	call '03 03:15' c UTC broken
+	call '04 02:15' a $BERLIN broken
+	call '04 03:15' b UTC broken
+	call '04 03:15' c UTC broken
+	call '05 02:15' b $BERLIN broken
+	call '05 02:15' a $BERLIN broken
+	call '05 03:15' c UTC broken
+	call '06 02:15' a $BERLIN broken
+	call '06 02:15' c $BERLIN ok
+	assert_equal "$($R KEYS '*#zones')" ''
+}
+
+@test "a host that is gone counts until it has missed a call" {
+	call '03 02:15' a $BERLIN ok
+	call '03 03:15' b UTC broken
+	call '04 02:15' a $BERLIN broken
+	call '04 03:15' b UTC broken
+	call '05 03:15' b UTC broken
+	assert_health '05 03:21' ok
+	call '06 03:15' b UTC ok
+}
+
+@test "the alarm has no gap while only one zone has due times" {
+	SCHEDULE='0 9-10 * * *'
+	call '03 01:00' a Asia/Tokyo ok
+	call '03 09:00' b UTC broken
+	call '03 10:00' b UTC broken
+	call '04 00:00' a Asia/Tokyo broken
+	call '04 01:00' a Asia/Tokyo broken
+	call '04 09:00' b UTC broken
+	call '04 10:00' b UTC broken
+	assert_health '04 23:00' broken
+}
+
+@test "another name of a zone, a rerun from elsewhere, and a change by the only host raise no alarm" {
+	call '03 02:15' retired $BERLIN ok
+	call '03 02:15' a Europe/Paris ok
+	call '04 02:15' a Europe/Paris ok
+	call '04 12:00' laptop America/New_York ok --rerun
+	assert_equal "$(job .zone)" Europe/Paris
+	call '05 02:15' a Europe/Paris ok
+	call '05 03:15' a UTC ok
+	call '06 03:15' a Etc/UTC ok
+}
+
+@test "hosts in different zones agree if the schedule names one" {
+	SCHEDULE="TZ=$BERLIN $NIGHTLY"
+	call '03 02:15' a $BERLIN ok
+	call '03 02:15' b UTC ok
+}
+
+@test "a host with the last release counts too" {
+	use_release_with_clock
+	old call '03 02:15' a $BERLIN ok
+	for day in 03 04 05; do
+		call "$day 03:15" b UTC broken
+		assert_health "$day 12:00" broken
+		old call "0$((day + 1)) 02:15" a $BERLIN broken
+	done
+	"$OLD" status --check
+	call '06 03:15' b $BERLIN ok
+}
+
+@test "a damaged list of zones raises no alarm, and is replaced" {
+	$R SADD "netflock:{$lock}:freed:#zones" junk
+	call '03 02:15' a $BERLIN ok
+	call '03 03:15' b UTC broken
+}

@@ -213,8 +213,7 @@ cmd_crontab_list(const struct crontab_call *call)
 			    "unnamed job changes its name.\nTo name a job, put "
 			    "'# netflock: NAME' on the line before it.\n");
 		if (unnamed && call->as_cron)
-			text_put(&notes, "Its runs then no longer overlap, and "
-					 "its failures raise an alarm.\n");
+			text_put(&notes, "Its runs then no longer overlap.\n");
 		put_notes(&out, span_of(text_string(&notes)));
 		(void)print_out(&out, &status);
 	}

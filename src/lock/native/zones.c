@@ -9,9 +9,9 @@ struct entry {
 	struct snapshot_text rule, name, host;
 };
 
-/* Take "UNTIL RULE ZONE HOST" off LEFT.  Returns whether it is well formed. */
+/* Take "UNTIL RULE ZONE HOST" off LEFT.  Returns whether it still counts. */
 static bool
-take_entry(struct entry *e, struct snapshot_text *left)
+take_entry(struct entry *e, struct snapshot_text *left, int64_t now_ms)
 {
 	struct snapshot_text line = record_until(left, '\n');
 	int64_t until = record_number(&line);
@@ -19,7 +19,7 @@ take_entry(struct entry *e, struct snapshot_text *left)
 	e->rule = record_until(&line, ' ');
 	e->name = record_until(&line, ' ');
 	e->host = line;
-	return until >= 0 && e->name.len > 0;
+	return until > now_ms && e->name.len > 0;
 }
 
 static struct snapshot_zone
@@ -35,9 +35,9 @@ zones_apply(struct snapshot *in, struct snapshot_text text)
 {
 	struct entry first, other;
 
-	if (!take_entry(&first, &text))
+	if (!take_entry(&first, &text, in->now_ms))
 		return;
-	while (take_entry(&other, &text)) {
+	while (take_entry(&other, &text, in->now_ms)) {
 		if (other.rule.len != first.rule.len ||
 		    memcmp(other.rule.data, first.rule.data, first.rule.len) !=
 			0) {

@@ -176,7 +176,7 @@ To name a job, put '# netflock: NAME' on the line before it."
 	pass --dry-run
 	assert_equal "${output#*$'\n\n'}" "$advice"
 	pass --dry-run --as-cron
-	assert_equal "${output#*$'\n\n'}" "$advice"$'\nIts runs then no longer overlap, and its failures raise an alarm.'
+	assert_equal "${output#*$'\n\n'}" "$advice"$'\nIts runs then no longer overlap.'
 	run ! sh -c '"$@" >/dev/full' - "$NETFLOCK" --crontab "$FILE" --dry-run shop
 	assert_output_matches 'No space left'
 }

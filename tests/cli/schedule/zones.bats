@@ -61,9 +61,11 @@ setup() {
 	call '05 03:15' b UTC broken
 	assert_health '05 03:21' ok
 	call '06 03:15' b UTC ok
+	call '13 03:15' b UTC ok
+	assert_equal "$($R KEYS '*#zones')" ''
 }
 
-@test "the alarm has no gap while only one zone has due times" {
+@test "once the hosts are known, the alarm lasts between uneven due times" {
 	SCHEDULE='0 9-10 * * *'
 	call '03 01:00' a Asia/Tokyo ok
 	call '03 09:00' b UTC broken
@@ -73,6 +75,9 @@ setup() {
 	call '04 09:00' b UTC broken
 	call '04 10:00' b UTC broken
 	assert_health '04 23:00' broken
+	call '05 00:00' a Asia/Tokyo broken
+	call '05 01:00' a Asia/Tokyo broken
+	assert_health '05 08:00' broken
 }
 
 @test "another name of a zone, a rerun from elsewhere, and a change by the only host raise no alarm" {

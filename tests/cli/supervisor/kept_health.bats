@@ -63,11 +63,11 @@ assert_no_failure() {
 	assert_job 'failure 137 1 1 0'
 }
 
-@test "a later success of a shared job ends the alarm" {
+@test "another sharer does not end the alarm" {
 	leave_detached "$NETFLOCK" -s --schedule @yearly "$lock"
 	wait_until has_failed
 	netflock -s "$lock" true
-	netflock status --check "$lock"
+	run -1 netflock status --check "$lock"
 	end_survivor
 }
 

@@ -57,7 +57,7 @@ def inspect(w, *words):
 @test('inspect lists as many waiters and runs as it is asked for, and says who is subscribed')
 def _(w):
     key, now = key_of('a'), w.server.now_ms()
-    equal(inspect(w, 9, 9), ['lock', now, '', [], 0, [], 0, [], 0, '', '', [], ''])
+    equal(inspect(w, 9, 9), ['lock', now, '', [], 0, [], 0, [], 0, '', '', [], '', [], 0, ''])
     sharers = [w.party('s1', limit=0).held().listen(), w.party('s2', 'b', 'a', limit=0).held()]
     waiters = [w.party('w1', 'b', 'a').listen(), w.party('w2'), w.party('w3')]
     for waiter in waiters:
@@ -89,7 +89,7 @@ def _(w):
         w.do('SADD', key + suffix, 'x')
         reply = inspect(w, 0, 1)
         if 'summary' in suffix:
-            equal(reply[9:], ['?', '', [], ''])
+            equal(reply[9:13], ['?', '', [], ''])
         else:
             equal(reply[13] if suffix in (':history', ':freed:#failures') else reply, ['foreign', key + suffix, 'set'])
     for text in ('3 other', '2 h 1 2 3 - damaged tail'):

@@ -33,7 +33,7 @@ def end(w, run, status=0):
 
 
 def size(w):
-    return sum(w.party('status').call('inspect', 0, -1)[14:])
+    return w.party('status').call('inspect', 0, -1)[14]
 
 
 def warning(w, host='web1'):

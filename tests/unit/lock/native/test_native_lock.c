@@ -21,7 +21,7 @@
 #define WITH_B .with = (const char *const[]){ "b" }, .with_count = 1
 #define SCHEDULED \
 	.schedule = &daily, .due_ms = 60000, .grace_ms = 5, .attempts = 2
-#define CLAIM "60000 2 5 UTC0 UTC @daily\nweb1\njob\t"
+#define CLAIM "60000/86400005 2 5 UTC0 UTC @daily\nweb1\njob\t"
 #define RUN(...)                                                   \
 	.operation = LOCK_RELEASE, .run = &(const struct lock_run) \
 	{                                                          \

@@ -6,17 +6,22 @@ local jobs = require('storage/jobs')
 local now = require('storage/clock').now
 local rules = require('schedule/rules')
 
+-- For a host that only the definition has named, `till` is that of the caller, which is too early if the due times
+-- are uneven.  So the key outlasts it, until each host has stored its own.
+local MARGIN = tonumber(require('storage/retention').WEEK)
+
 local function entry_of(definition, till)
   local decoded = rules.decode(definition.rule)
   return decoded.zone and definition.host
     and {till = till, rule = decoded.zone, name = decoded.zone_name, host = definition.host}
 end
 
--- The entries in TEXT that have not expired, by host.
-local function decode(text)
+-- The entries in TEXT, by host.  Those with OWN_RULE need no margin.
+local function decode(text, own_rule)
   local entries = {}
   for till, rule, name, host in text:gmatch('(%d+) (%S+) (%S+) ([^\n]*)\n') do
-    if tonumber(till) > now then entries[host] = {till = tonumber(till), rule = rule, name = name, host = host} end
+    local expires = till + (rule == own_rule and 0 or MARGIN)
+    if expires > now then entries[host] = {till = tonumber(till), rule = rule, name = name, host = host} end
   end
   return entries
 end
@@ -31,14 +36,14 @@ local function write(key, entries)
     if not differs_till and entry.rule ~= list[1].rule then differs_till = entry.till end
   end
   if not differs_till then return redis.pcall('DEL', key) end
-  require('storage/expiring').try_set(key, table.concat(lines), string.format('%.0f', differs_till - now))
+  require('storage/expiring').try_set(key, table.concat(lines), string.format('%.0f', differs_till + MARGIN - now))
 end
 
 -- Note the zone of CALL.  TEXT is the stored key, or empty.
 return function(call, text)
   local own, previous = entry_of(call.definition, call.expected_by), entry_of(call.job.definition, call.expected_by)
   if not own or own.till <= now then return end
-  local entries = decode(text)
+  local entries = decode(text, own.rule)
   -- Nothing is stored while the hosts agree, and a host with 1.6.0 stores only its definition.
   if previous and previous.rule ~= own.rule then
     local known = entries[previous.host]

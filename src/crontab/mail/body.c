@@ -48,7 +48,7 @@ body_shorten(struct body *b, size_t limit)
 	if (t->len <= limit)
 		return;
 	if (b->omitted == 0)
-		b->gap_at = b->gap_end = body_split(b, limit / 8);
+		b->gap_at = b->gap_end = body_split(b, limit / BODY_HEAD_SHARE);
 	if (b->gap_at + sizeof(line) > limit)
 		return;
 	tail = find_tail(t, limit - b->gap_at - sizeof(line));

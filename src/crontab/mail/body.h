@@ -10,6 +10,9 @@
 
 #include "base/text/text.h"
 
+/* Shortening keeps the lines within the first LIMIT / BODY_HEAD_SHARE bytes. */
+#define BODY_HEAD_SHARE 8
+
 struct body {
 	struct text text;
 	uint64_t omitted;	/* the bytes in the gap; 0: there is none */

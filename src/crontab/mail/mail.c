@@ -11,6 +11,7 @@
 #include "base/owner.h"
 #include "base/secrets/mask.h"
 #include "base/text/utf8.h"
+#include "crontab/mail/quoted.h"
 #include "crontab/parse/call.h"
 #include "crontab/parse/user.h"
 #include "crontab/parse/variables.h"
@@ -172,6 +173,21 @@ put_subject(
 	text_put(head, "\n");
 }
 
+/* RFC 2045 forbids encoding a composite type, so such a body becomes text. */
+static void
+put_mime(struct mail *m, const char *type)
+{
+	struct span media = span_of(type != NULL ? type : "");
+
+	if (m->quoted && (span_strip_prefix(&media, "multipart/") ||
+			     span_strip_prefix(&media, "message/")))
+		type = NULL;
+	text_put(&m->head, "MIME-Version: 1.0\n");
+	put_header(&m->head, "Content-Type", type, "text/plain; charset=UTF-8");
+	text_format(&m->head, "Content-Transfer-Encoding: %s\n",
+	    m->quoted ? "quoted-printable" : "8bit");
+}
+
 static void
 put_variable(struct text *head, const char *name, const char *value)
 {
@@ -245,7 +261,8 @@ make_environment(const struct mail_source *s)
 }
 
 int
-mail_prepare(struct mail *m, const struct mail_source *s, struct failure *f)
+mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
+    struct failure *f)
 {
 	const char *login = s->call->defaults.caller.login;
 	const char *to = find_variable(s, "MAILTO");
@@ -262,15 +279,12 @@ mail_prepare(struct mail *m, const struct mail_source *s, struct failure *f)
 		.argv = calloc(
 		    1, sizeof(options) + (strlen(to) + 3) * sizeof(*m->argv)),
 		.envp = make_environment(s),
-		.recipients = strdup(to) };
+		.recipients = strdup(to),
+		.quoted = quoted_is_needed(body) };
 	put_header(&m->head, "From", from, "root (Cron Daemon)");
 	put_header(&m->head, "To", to, "");
 	put_subject(&m->head, s, &self);
-	text_put(&m->head, "MIME-Version: 1.0\n");
-	put_header(&m->head, "Content-Type", find_variable(s, "CONTENT_TYPE"),
-	    "text/plain; charset=UTF-8");
-	put_header(&m->head, "Content-Transfer-Encoding",
-	    find_variable(s, "CONTENT_TRANSFER_ENCODING"), "8bit");
+	put_mime(m, find_variable(s, "CONTENT_TYPE"));
 	text_put(&m->head, "Auto-Submitted: auto-generated\n");
 	put_variables(&m->head, s, self.user);
 	text_put(&m->head, "\n");

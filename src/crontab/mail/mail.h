@@ -8,6 +8,7 @@
 #ifndef CRONTAB_MAIL_H
 #define CRONTAB_MAIL_H
 
+#include "base/text/span.h"
 #include "base/text/text.h"
 #include "crontab/mail/route.h"
 
@@ -28,12 +29,13 @@ struct mail {
 	const char **argv, **envp;
 	char *recipients; /* argv points into this */
 	struct text head; /* with its empty line */
+	bool quoted;	  /* the head declares the body quoted-printable */
 };
 
 struct route mail_route(const struct mail_source *s);
 /* Returns 0, or -1 with F set.  mail_free() in any case. */
-int mail_prepare(
-    struct mail *m, const struct mail_source *s, struct failure *f);
+int mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
+    struct failure *f);
 void mail_free(struct mail *m);
 
 #endif

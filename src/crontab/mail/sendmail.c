@@ -13,6 +13,7 @@
 #include "base/error/failure.h"
 #include "base/time/deadline.h"
 #include "crontab/mail/mail.h"
+#include "crontab/mail/quoted.h"
 #include "run/workload/descriptors.h"
 
 #define PATIENCE_MS 30000
@@ -22,7 +23,8 @@ struct sendmail {
 	pid_t pid;
 	/* We keep the input's read end, to see what sendmail leaves unread. */
 	int input[2], output[2];
-	struct span head, body; /* what is still to be written */
+	struct span next, body; /* what is still to be written, in this order */
+	bool quoted;
 	int64_t stalled_at;
 	const _Atomic int64_t *until;
 	char printed[256]; /* the beginning of its output */
@@ -70,15 +72,20 @@ spawn(struct sendmail *s, const struct mail *m)
 static void
 write_input(struct sendmail *s)
 {
-	struct span *part = s->head.len > 0 ? &s->head : &s->body;
-	ssize_t n = write(s->input[1], part->at, part->len);
+	static char encoded[65536];
+	struct span *part = s->next.len > 0 || s->quoted ? &s->next : &s->body;
+	ssize_t n;
 
+	if (s->next.len == 0 && s->quoted)
+		s->next = (struct span){ encoded,
+			quoted_encode(encoded, sizeof(encoded), &s->body) };
+	n = write(s->input[1], part->at, part->len);
 	if (n > 0) {
 		part->at += n;
 		part->len -= (size_t)n;
 		s->stalled_at = deadline_after_ms(PATIENCE_MS);
 	}
-	if (s->head.len + s->body.len == 0)
+	if (s->next.len + s->body.len == 0)
 		descriptors_close(&s->input[1]);
 }
 
@@ -142,8 +149,9 @@ sendmail_run(const struct mail *m, struct span body,
 {
 	struct sendmail s = { .input = { -1, -1 },
 		.output = { -1, -1 },
-		.head = span_of(m->head.data),
+		.next = span_of(m->head.data),
 		.body = body,
+		.quoted = m->quoted,
 		.stalled_at = deadline_after_ms(PATIENCE_MS),
 		.until = until };
 	int error = spawn(&s, m);

@@ -8,12 +8,17 @@
 #include "base/error/failure.h"
 #include "base/message.h"
 #include "base/syslog.h"
+#include "crontab/mail/quoted.h"
 #include "crontab/mail/sendmail.h"
 #include "crontab/parse/call.h"
 #include "run/workload/descriptors.h"
 
 /* By default, Postfix refuses a mail of more than 10,240,000 bytes. */
 #define BODY_MAX 8000000
+/* What the encoding may add to that. */
+#define GROWTH_MAX 1500000
+/* A body of this size fits even if the encoding triples it. */
+#define BINARY_MAX 3000000
 #define MAILS_MAX 3
 /* What the mails after the first can carry. */
 #define HELD_MAX ((size_t)(MAILS_MAX - 1) * BODY_MAX)
@@ -108,14 +113,29 @@ available_mails(const struct spool *s)
 	return s->withheld ? 0 : MAILS_MAX - s->sent - s->reserved;
 }
 
+/* How many bytes of output the next mail can carry. */
+static size_t
+capacity(const struct spool *s)
+{
+	struct span body = { s->body.text.data, s->body.text.len };
+	bool quoted = quoted_is_needed(body) ||
+		      quoted_is_needed(span_of(text_string(&s->messages)));
+
+	return quoted && quoted_length(body) > body.len + GROWTH_MAX
+		   ? BINARY_MAX
+		   : BODY_MAX;
+}
+
 /* Returns the length of the next mail.  Unless ALL, it ends with a line. */
 static size_t
 compose_mail(struct spool *s, bool all)
 {
+	size_t limit = capacity(s);
+
 	if (available_mails(s) == 1 || s->body.omitted > 0)
-		body_shorten(&s->body, BODY_MAX);
-	if (s->body.text.len > BODY_MAX)
-		return body_split(&s->body, BODY_MAX);
+		body_shorten(&s->body, limit);
+	if (s->body.text.len > limit)
+		return body_split(&s->body, limit);
 	append_messages(s);
 	return all ? s->body.text.len : body_split(&s->body, SIZE_MAX);
 }
@@ -124,13 +144,13 @@ static void
 send_mail(struct spool *s, bool all)
 {
 	size_t len = compose_mail(s, all);
+	struct span body = { s->body.text.data, len };
 	struct failure f;
 	struct mail m;
-	int result = mail_prepare(&m, s->source, &f);
+	int result = mail_prepare(&m, s->source, body, &f);
 
 	if (result == 0)
-		result = sendmail_run(
-		    &m, (struct span){ s->body.text.data, len }, s->until, &f);
+		result = sendmail_run(&m, body, s->until, &f);
 	mail_free(&m);
 	s->sent++;
 	if (result == 0)
@@ -175,8 +195,10 @@ spool_add_message(struct spool *s, const char *line)
 	s->withheld = false;
 	if (spool_route(s).mails) {
 		text_format(&s->messages, "%s\n", line);
-		/* Before the first mail, no gap can swallow it. */
-		if (s->sent == 0 || s->messages.len > MESSAGES_MAX) {
+		/* No gap can swallow the beginning of the first mail. */
+		if ((s->sent == 0 && s->body.text.len + s->messages.len <=
+					 BINARY_MAX / BODY_HEAD_SHARE) ||
+		    s->messages.len > MESSAGES_MAX) {
 			append_messages(s);
 			make_room(s, 0);
 		}

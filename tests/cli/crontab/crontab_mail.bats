@@ -27,6 +27,15 @@ AS_CRON=(--crontab shop.cron --as-cron)
 named() { printf '# netflock: %s\n* * * * * %s\n' "$1" "$2"; }
 has_mails() { [ "$(find inbox -type f | wc -l)" = "$1" ]; }
 bodies() { find inbox -type f -exec sed -s '1,/^$/d' {} +; }
+# The bodies as a mail reader shows them.  Fails for a mail that Exim or Postfix would refuse by default.
+decoded() {
+	python3 -c 'import email, sys
+for path in sys.argv[1:]:
+    mail = open(path, "rb").read().split(b"\n", 1)[1]
+    assert max(map(len, mail.split(b"\n"))) <= 998 and len(mail) <= 10240000
+    sys.stdout.buffer.write(email.message_from_bytes(mail).get_payload(decode=True))' inbox/*
+}
+header() { sed -n "1,/^\$/s/^$1: //p" inbox/*; }
 mail_with() { grep -rlx -e "$1" inbox | xargs cat; }
 recipients_of() { mail_with "$1" | sed -n '1s/.*-oem]//p'; }
 
@@ -90,6 +99,53 @@ b"
 	run -0 python3 -X utf8 -c 'import email.policy, sys
 print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"])' < <(sed 1d inbox/*)
 	assert_equal "${output#*> }" "shop/job - echo a # $word Bcc: b"
+}
+
+@test "output is encoded only if 8bit cannot carry it, whatever CONTENT_TRANSFER_ENCODING says" {
+	local variable format encoding n=0
+	use_sendmail
+	crontab '* * * * * cat output'
+	while IFS='|' read -r variable format encoding; do
+		# shellcheck disable=SC2059
+		printf "$format" >output
+		CONTENT_TRANSFER_ENCODING=$variable try --crontab "$FILE" --as-cron "shop$((++n))"
+		assert_equal "$(header Content-Transfer-Encoding)" "$encoding" "$variable|$format"
+		decoded | cmp - output
+		rm inbox/*
+	done <<-'EOF'
+		auto|a=41 ä \n.\n%998d\n|8bit
+		8bit|a=41 ä \n.\n%999d\n|quoted-printable
+		|%200000d |quoted-printable
+		7bit|ä\r\n|8bit
+		binary|a\0b|quoted-printable
+		BASE64|a\rb\r\n|quoted-printable
+		quoted-printable|a=41|8bit
+	EOF
+}
+
+@test "a type with parts is kept unless the output is encoded" {
+	local type width shown n=0
+	use_sendmail
+	crontab '* * * * * printf "\%${WIDTH}d" 1'
+	while IFS='|' read -r type width shown; do
+		CONTENT_TYPE=$type WIDTH=$width try --crontab "$FILE" --as-cron "shop$((++n))"
+		assert_equal "$(header Content-Type)" "$shown"
+		rm inbox/*
+	done <<-'EOF'
+		text/html|999|text/html
+		multipart/mixed; boundary=b|998|multipart/mixed; boundary=b
+		Multipart/mixed; boundary=b|999|text/plain; charset=UTF-8
+		message/rfc822|999|text/plain; charset=UTF-8
+	EOF
+}
+
+@test "output that the encoding triples stays within the size of a mail, with its failure and the size of its gap" {
+	use_sendmail
+	crontab "$(named job 'head -c 7000000 /dev/zero; exit 3')"
+	pass --as-cron
+	decoded >all
+	assert_equal "$(($(tr -cd '\0' <all | wc -c) + $(tr -d '\0' <all | flooded)))" 7000000
+	assert_equal "$(grep -ac 'failed with' all)" 1
 }
 
 @test "with cronie's -n, only a command that fails is mailed" {
@@ -262,10 +318,10 @@ stop_loop_after() { # RUNS
 
 @test "much output becomes several mails, and -n keeps its beginning and its end" {
 	use_sendmail
-	crontab '* * * * * head -c 17000000 /dev/zero'
+	crontab '* * * * * head -c 17000000 /dev/zero | tr "\0" x'
 	quiet_pass --as-cron
 	has_mails 3
-	assert_equal "$(bodies | tr -d '\n' | wc -c)" 17000000
+	assert_equal "$(decoded | wc -c)" 17000000
 	rm inbox/*
 	crontab '* * * * * -n seq 2500000; exit 1'
 	clock 03:16:00
@@ -276,7 +332,7 @@ stop_loop_after() { # RUNS
 
 FLOOD='yes flooding | head -n 3000000'
 # The bytes of the flood in the input, and those that it declares omitted.
-flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } END { print n }'; }
+flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } END { print n + 0 }'; }
 
 @test "a flood is mailed with its beginning, its end, its failure and the size of its gap" {
 	use_sendmail
@@ -306,6 +362,15 @@ flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } 
 	pass --as-cron
 	wait_until grep -rqx last inbox
 	assert_equal "$(cat inbox/* | grep -c 'failed with')" 1
+}
+
+@test "a message in the midst of binary output is not omitted" {
+	use_sendmail
+	crontab "$(named job "head -c 2000000 /dev/zero; setsid -f sh -c '$BLOCK; head -c 20000000 /dev/zero; echo last'; exit 3")"
+	run -1 "$NETFLOCK" "${AS_CRON[@]}" shop
+	open_gate
+	wait_until grep -rq 'last$' inbox
+	assert_equal "$(decoded | grep -ac 'failed with')" 1
 }
 
 # bats test_tags=long

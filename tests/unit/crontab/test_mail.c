@@ -65,7 +65,7 @@ prepare(const char *command)
 		.variables = variables.last };
 
 	mail_free(&mail);
-	return mail_prepare(&mail, &source, &failure);
+	return mail_prepare(&mail, &source, span_of(""), &failure);
 }
 
 static const char *
@@ -154,14 +154,13 @@ TEST(variables_choose_the_type_and_are_listed_if_they_fit)
 
 	set("MAILTO", "ops");
 	set("CONTENT_TYPE", "");
-	set("CONTENT_TRANSFER_ENCODING", "base64");
 	set("HOME", "/a\tb\x7f");
 	set("USER", "\x80");
 	set("PATH", memset(value, 'x', 960));
 	set("SHELL", memset(value, 'x', 961));
 	assert_int_equal(prepare("work"), 0);
 	assert_header("\nContent-Type: text/plain; "
-		      "charset=UTF-8\nContent-Transfer-Encoding: base64\n");
+		      "charset=UTF-8\nContent-Transfer-Encoding: 8bit\n");
 	assert_header("\nX-Cron-Env: <MAILTO=ops>\nX-Cron-Env: <HOME=/a b "
 		      ">\nX-Cron-Env: <PATH=xx");
 	assert_header("xx>\nX-Cron-Env: <LOGNAME=");

@@ -21,8 +21,9 @@
 #define COMMAND_SIZE 256
 /* With a last character and "?=", a word has the 75 bytes of RFC 2047. */
 #define WORD_FULL 61
-/* With its name, a variable stays within the same limit as a subject. */
+/* With its name, a value stays within the same limit as a subject. */
 #define VALUE_MAX 960
+#define SEPARATORS ", \t"
 
 static const char *const options[] = { "sendmail", "-FCronDaemon", "-i",
 	"-B8BITMIME", "-oem" };
@@ -106,18 +107,47 @@ is_ascii(const char *text)
 }
 
 static void
-put_text(struct text *head, const char *text)
+put_text(struct text *head, struct span text)
 {
-	for (; *text != '\0'; text++)
-		text_add(head, is_control(*text) ? " " : text, 1);
+	for (size_t i = 0; i < text.len; i++)
+		text_add(head, is_control(text.at[i]) ? " " : text.at + i, 1);
 }
 
+/* Up to where a header can be folded: a word, and the separators after it. */
+static size_t
+word_length(const char *text)
+{
+	size_t len = strcspn(text, SEPARATORS);
+
+	return len + strspn(text + len, SEPARATORS);
+}
+
+static bool
+is_foldable(const char *text)
+{
+	while (*text != '\0' && word_length(text) <= VALUE_MAX)
+		text += word_length(text);
+	return *text == '\0';
+}
+
+/* Fold a long value.  If it has a word that is too long, use STANDARD. */
 static void
 put_header(struct text *head, const char *name, const char *value,
     const char *standard)
 {
+	size_t column = 0;
+
+	if (value == NULL || *value == '\0' || !is_foldable(value))
+		value = standard;
 	text_format(head, "%s: ", name);
-	put_text(head, value != NULL && *value != '\0' ? value : standard);
+	for (size_t len; (len = word_length(value)) > 0; value += len) {
+		if (column + len > VALUE_MAX) {
+			text_put(head, "\n ");
+			column = 0;
+		}
+		put_text(head, (struct span){ value, len });
+		column += len;
+	}
 	text_put(head, "\n");
 }
 
@@ -151,7 +181,7 @@ static void
 put_phrase(struct text *head, const char *text)
 {
 	if (is_ascii(text) && strstr(text, "=?") == NULL)
-		put_text(head, text);
+		put_text(head, span_of(text));
 	else
 		while (*(text = put_word(head, text)) != '\0')
 			text_put(head, "\n ");
@@ -164,7 +194,7 @@ put_subject(
 	char command[COMMAND_SIZE];
 
 	text_put(head, "Subject: Cron <");
-	put_text(head, self->user);
+	put_text(head, span_of(self->user));
 	text_format(
 	    head, "@%.*s> ", (int)strcspn(self->host, ".\r\n"), self->host);
 	put_phrase(head, s->name);
@@ -194,7 +224,7 @@ put_variable(struct text *head, const char *name, const char *value)
 	if (value == NULL || !is_ascii(value) || strlen(value) > VALUE_MAX)
 		return;
 	text_format(head, "X-Cron-Env: <%s=", name);
-	put_text(head, value);
+	put_text(head, span_of(value));
 	text_put(head, ">\n");
 }
 
@@ -216,7 +246,7 @@ fill_arguments(struct mail *m, const char *from, struct failure *f)
 {
 	const char **next = mempcpy(m->argv, options, sizeof(options));
 	char *rest = m->recipients, *to;
-	const char *separators = strpbrk(rest, "<(") != NULL ? "," : ", \t";
+	const char *separators = strpbrk(rest, "<(") != NULL ? "," : SEPARATORS;
 
 	if (from != NULL && strchr(from, ' ') == NULL) {
 		*next++ = "-f";
@@ -273,7 +303,7 @@ mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
 	user_find_name(self.user, sizeof(self.user));
 	if (to == NULL)
 		to = self.user;
-	if (from != NULL && !is_address(from))
+	if (from != NULL && (!is_address(from) || !is_foldable(from)))
 		from = NULL;
 	*m = (struct mail){ .program = find_program(s),
 		.argv = calloc(
@@ -282,7 +312,7 @@ mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
 		.recipients = strdup(to),
 		.quoted = quoted_is_needed(body) };
 	put_header(&m->head, "From", from, "root (Cron Daemon)");
-	put_header(&m->head, "To", to, "");
+	put_header(&m->head, "To", to, "undisclosed-recipients:;");
 	put_subject(&m->head, s, &self);
 	put_mime(m, find_variable(s, "CONTENT_TYPE"));
 	text_put(&m->head, "Auto-Submitted: auto-generated\n");

@@ -123,6 +123,17 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 	EOF
 }
 
+@test "no header has a line that is too long, and each of many recipients is named" {
+	local long to
+	long=$(printf %02000d 0) to=$(seq -s , -f 'user%g@example.org' 200)
+	use_sendmail
+	crontab "* * * * * echo text # ${long:0:900}"
+	MAILTO=$to MAILFROM=$long CONTENT_TYPE=text/$long USER=$long quiet_pass --as-cron
+	run -0 decoded
+	assert_equal "$output:$(recipients_of text)" "text:[${to//,/][}]"
+	assert_equal "$(sed -n '/^To:/,/^Subject:/p' inbox/* | sed '$d' | tr -d ' \n')" "To:$to"
+}
+
 @test "a type with parts is kept unless the output is encoded" {
 	local type width shown n=0
 	use_sendmail

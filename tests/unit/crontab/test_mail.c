@@ -166,6 +166,45 @@ TEST(variables_choose_the_type_and_are_listed_if_they_fit)
 	assert_header("xx>\nX-Cron-Env: <LOGNAME=");
 }
 
+TEST(a_long_header_is_folded_or_else_replaced)
+{
+	/* Each value begins with a word of 958 bytes. */
+	static const struct {
+		const char *name, *after, *header;
+	} rows[] = {
+		{ .name = "MAILTO", .after = ",a", .header = "x,a\nSubject" },
+		{ .name = "MAILTO",
+		    .after = ",ab",
+		    .header = "x,\n ab\nSubject" },
+		{ .name = "MAILTO",
+		    .after = ", a",
+		    .header = "x, \n a\nSubject" },
+		{ .name = "MAILTO",
+		    .after = "abc",
+		    .header = "\nTo: undisclosed-recipients:;\n" },
+		{ .name = "MAILFROM", .after = "@a", .header = "x@a\nTo" },
+		{ .name = "MAILFROM",
+		    .after = "@ab",
+		    .header = "\nFrom: root (Cron Daemon)\n" },
+		{ .name = "CONTENT_TYPE",
+		    .after = "; a=b",
+		    .header = "x; \n a=b\n" },
+		{ .name = "CONTENT_TYPE",
+		    .after = "abc",
+		    .header = "\nContent-Type: text/plain;" },
+	};
+	char value[970];
+
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		memset(value, 'x', 958);
+		snprintf(value + 958, sizeof(value) - 958, "%s", rows[i].after);
+		set(rows[i].name, value);
+		assert_int_equal(prepare("work"), 0);
+		assert_header(rows[i].header);
+	}
+	assert_string_not_equal(mail.argv[5], "-f");
+}
+
 #define X10 "xxxxxxxxxx"
 #define X44 X10 X10 X10 X10 "xxxx"
 

@@ -377,7 +377,7 @@ flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } 
 
 @test "a message in the midst of binary output is not omitted" {
 	use_sendmail
-	crontab "$(named job "head -c 2000000 /dev/zero; setsid -f sh -c '$BLOCK; head -c 20000000 /dev/zero; echo last'; exit 3")"
+	crontab "$(named job "head -c 5000000 /dev/zero; setsid -f sh -c '$BLOCK; head -c 20000000 /dev/zero; echo last'; exit 3")"
 	run -1 "$NETFLOCK" "${AS_CRON[@]}" shop
 	open_gate
 	wait_until grep -rq 'last$' inbox

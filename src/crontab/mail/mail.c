@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -203,19 +204,25 @@ put_subject(
 	text_put(head, "\n");
 }
 
-/* RFC 2045 forbids encoding a composite type, so such a body becomes text. */
+/*
+ * As under cron, a job may encode its own output, and name that ENCODING.
+ * RFC 2045 forbids encoding a composite TYPE, so such a body becomes text.
+ */
 static void
-put_mime(struct mail *m, const char *type)
+put_mime(struct mail *m, const char *type, const char *encoding)
 {
 	struct span media = span_of(type != NULL ? type : "");
 
+	if (m->quoted)
+		encoding = "quoted-printable";
+	else if (encoding != NULL && strcasecmp(encoding, "auto") == 0)
+		encoding = NULL;
 	if (m->quoted && (span_strip_prefix(&media, "multipart/") ||
 			     span_strip_prefix(&media, "message/")))
 		type = NULL;
 	text_put(&m->head, "MIME-Version: 1.0\n");
 	put_header(&m->head, "Content-Type", type, "text/plain; charset=UTF-8");
-	text_format(&m->head, "Content-Transfer-Encoding: %s\n",
-	    m->quoted ? "quoted-printable" : "8bit");
+	put_header(&m->head, "Content-Transfer-Encoding", encoding, "8bit");
 }
 
 static void
@@ -314,7 +321,8 @@ mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
 	put_header(&m->head, "From", from, "root (Cron Daemon)");
 	put_header(&m->head, "To", to, "undisclosed-recipients:;");
 	put_subject(&m->head, s, &self);
-	put_mime(m, find_variable(s, "CONTENT_TYPE"));
+	put_mime(m, find_variable(s, "CONTENT_TYPE"),
+	    find_variable(s, "CONTENT_TRANSFER_ENCODING"));
 	text_put(&m->head, "Auto-Submitted: auto-generated\n");
 	put_variables(&m->head, s, self.user);
 	text_put(&m->head, "\n");

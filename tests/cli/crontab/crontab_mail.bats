@@ -101,7 +101,7 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 	assert_equal "${output#*> }" "shop/job - echo a # $word Bcc: b"
 }
 
-@test "output is encoded only if 8bit cannot carry it, whatever CONTENT_TRANSFER_ENCODING says" {
+@test "output is encoded only if 8bit cannot carry it" {
 	local variable format encoding n=0
 	use_sendmail
 	crontab '* * * * * cat output'
@@ -116,11 +116,13 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 		auto|a=41 ä \n.\n%998d\n|8bit
 		8bit|a=41 ä \n.\n%999d\n|quoted-printable
 		|%200000d |quoted-printable
-		7bit|ä\r\n|8bit
+		AUTO|ä\r\n|8bit
 		binary|a\0b|quoted-printable
 		BASE64|a\rb\r\n|quoted-printable
-		quoted-printable|a=41|8bit
 	EOF
+	base64 <<<ä >output
+	CONTENT_TRANSFER_ENCODING=base64 quiet_pass --as-cron
+	assert_equal "$(decoded)" ä 'what the job has encoded'
 }
 
 @test "no header has a line that is too long, and each of many recipients is named" {

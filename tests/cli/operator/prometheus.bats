@@ -212,7 +212,7 @@ held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
 	assert_status 0
 	netflock --schedule @daily "$lock" true
 	netflock --crontab <(echo) shop
-	hold "$lock"
+	hold "$lock" --schedule @daily --rerun
 	scrape
 	release_holder
 	run grep -ohE '\bnetflock_\w+' "$rules"/*
@@ -246,7 +246,8 @@ assert_alerts() {
 	in_place env netflock --schedule @hourly hourly true
 	for name in failed repaired; do run -3 in_place env netflock --schedule @daily "$name" sh -c 'exit 3'; done
 	in_place env netflock --schedule @daily spoiled true
-	for name in repaired once-good unscheduled; do netflock "$name" true; done
+	in_place env netflock --schedule @daily --rerun repaired true
+	for name in failed once-good unscheduled; do netflock "$name" true; done
 	for name in spoiled once-bad unscheduled; do try "$name" false; done
 	scrape
 	assert_alerts NetflockJobOverdue 5 late 'late is overdue'

@@ -232,7 +232,7 @@ once_per_due_time() {
 	run 0 --schedule '15 3 * * *' nightly -- ./job.sh early 0
 	expect 'early begins, early ends'
 	show "netflock -v --schedule '15 3 * * *' nightly -- ./job.sh late 0"
-	try 0 -v --schedule '15 3 * * *' nightly -- ./job.sh late 0
+	try 75 -v --schedule '15 3 * * *' nightly -- ./job.sh late 0
 	expect ''
 }
 

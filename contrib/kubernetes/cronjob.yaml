@@ -37,7 +37,8 @@ spec:
               # A node whose clock is behind the controller's can miss the due time. The next pod then catches up.
               # A pod waits for the lock server until the next due time. To limit that, add "-w", "50m".
               # For a long job, raise --ttl: it sets the outage of the lock server that the job survives.
-              command: ["netflock", "--schedule", "TZ=Etc/UTC 7 3 * * *", "--attempts", "7",
+              # With -E 0, a pod that skips the job does not fail.
+              command: ["netflock", "-E", "0", "--schedule", "TZ=Etc/UTC 7 3 * * *", "--attempts", "7",
                         "--min-hold", "5m", "--if-unreachable", "wait", "daily", "--"]
               args: ["/usr/local/bin/report"]
               env:

@@ -45,7 +45,6 @@ static struct job_waiting
 waiting_of(const struct options *o)
 {
 	struct options_patience patience = options_patience(o);
-	int conflict_status = (int)options_number(o, OPTION_CONFLICT);
 
 	return (struct job_waiting){ .nonblock = patience.nonblock,
 		.expects_busy = patience.nonblock,
@@ -55,8 +54,7 @@ waiting_of(const struct options *o)
 		.replace = options_flag(o, OPTION_REPLACE),
 		.if_unreachable = (enum job_unreachable)options_number(
 		    o, OPTION_IF_UNREACHABLE),
-		.conflict_status = conflict_status,
-		.skip_status = conflict_status };
+		.conflict_status = (int)options_number(o, OPTION_CONFLICT) };
 }
 
 static struct plan_policy
@@ -109,7 +107,7 @@ job_of(const struct options *o)
 /* ------------------------------------------------------------------ */
 /* Jobs that netflock starts. */
 
-/* A schedule changes the defaults of --wait, -E and --grace. */
+/* A schedule changes the defaults of --wait and --grace. */
 static void
 apply_schedule(struct job_spec *spec, const struct options *o)
 {
@@ -117,8 +115,6 @@ apply_schedule(struct job_spec *spec, const struct options *o)
 
 	if (!options_given(o, OPTION_WAIT) && !waiting->replace)
 		waiting->nonblock = true;
-	if (!options_given(o, OPTION_CONFLICT))
-		waiting->skip_status = STATUS_OK;
 	if (!options_given(o, OPTION_GRACE))
 		spec->lock.grace_ms += waiting->jitter_ms;
 	if (!spec->lock.rerun)

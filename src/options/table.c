@@ -308,7 +308,7 @@ static const struct {
 	{ OPTION_CONFLICT, "acquire",
 	    "exit status if busy, not 0 (default: %s)" },
 	{ OPTION_CONFLICT, "run",
-	    "status if busy (default: %s; 0 with --schedule)" },
+	    "exit status if busy or skipped (default: %s)" },
 	{ OPTION_DRY_RUN, "run", "check FILE and list its jobs, without a server" },
 	{ OPTION_WAIT, "run",
 	    "max. wait (default: %s; 0 with --schedule)" },

@@ -274,7 +274,7 @@ say_given_up(const struct job *job, enum result result, int status)
 	char buffer[RIVAL_SIZE], wait[24], text[RIVAL_SIZE + 140];
 	const char *rival;
 	bool skip = is_scheduled_skip(job->spec, result);
-	/* On a terminal, silence and status 0 would look like a success. */
+	/* On a terminal, silence would look like a success. */
 	bool by_hand =
 	    want->schedule != NULL && !want->rerun && isatty(STDERR_FILENO);
 
@@ -566,8 +566,9 @@ conclude(struct job *job, enum result result, int *status, struct failure *f)
 	case RESULT_SENT_HOME:
 	case RESULT_CROWDED:
 	case RESULT_NEEDLESS:
-		*status = is_scheduled_skip(spec, result)
-		    ? spec->waiting.skip_status : spec->waiting.conflict_status;
+		*status = spec->waiting.skip_succeeds &&
+		    is_scheduled_skip(spec, result)
+		    ? STATUS_OK : spec->waiting.conflict_status;
 		say_given_up(job, result, *status);
 		f->status = 0;
 		return spec->lock.rerun ? RESULT_BUSY : result;

@@ -30,8 +30,8 @@ struct job_waiting {
 	bool replace;	   /* stop the holders */
 	enum job_unreachable if_unreachable;
 	int64_t retry_until; /* no server is unreachable before this instant */
-	int conflict_status; /* the exit status if the lock is busy */
-	int skip_status;     /* the same, if a scheduled call is skipped */
+	int conflict_status; /* the exit status if busy or skipped */
+	bool skip_succeeds;  /* except that a scheduled skip has status 0 */
 	/* As with flock(2), even the shortest wait acquires a free lock. */
 	bool full_attempt;
 	bool silent; /* as flock(1), which reports neither wait nor conflict */

@@ -52,7 +52,7 @@ class Bystander(threading.Thread):
 def call_all(netflock, nodes, jobs, hosts):
     """Return the names of the jobs that started, and the lines of the calls' errors."""
     xargs = ["xargs", "-P", str(IN_FLIGHT), "-I", "JOB", "chrt", "--idle", "0"]
-    call = [netflock, "-q", "--url", url(nodes[0]), "--schedule", "0 0 1 1 *", "JOB", "--", "/bin/echo", "JOB"]
+    call = [netflock, "-q", "--url", url(nodes[0]), "--schedule", "0 0 1 1 *", "-E0", "JOB", "--", "/bin/echo", "JOB"]
     names = "".join(f"{job}\n" * hosts for job in jobs)
     done = subprocess.run(xargs + call, input=names, capture_output=True, text=True)
     return done.stdout.split(), done.stderr.splitlines() or ["a call failed silently"] * (done.returncode != 0)

@@ -31,9 +31,19 @@ fire() { try --schedule "$@" "$lock" -- sh -c 'date -ud "@$NETFLOCK_DUE" "+%F %R
 # The due times of all starts so far.
 assert_starts() { assert_equal "$(cat "$STARTS")" "$(printf '%s\n' "$@")" starts; }
 assert_skipped() { # REASON
-	assert_status 0
+	assert_status 75
 	assert_silent
 	assert_equal "$(job .last_skip.reason)" "$1"
+}
+# assert_statuses_of STATUSES PID...: the calls end with these statuses, in ascending order.
+assert_statuses_of() {
+	local pid all=()
+	for pid in "${@:2}"; do
+		finish "$pid"
+		all+=("$status")
+	done
+	tail "$BATS_TEST_TMPDIR"/*.err # shown only if the test fails
+	assert_equal "$(printf '%s\n' "${all[@]}" | sort -n | xargs)" "$1"
 }
 claim_key() { echo "netflock:{${1:-$lock}}:freed:#schedule"; }
 claim_exists() { [ "$($R EXISTS "$(claim_key "$lock")")" = 1 ]; }

@@ -173,7 +173,7 @@ scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0
 	end_move a b
 	assert_equal "$(job .health)" ok
 	try "${yearly[@]}" "$lock" echo ran
-	assert_status 0
+	assert_status 75
 	assert_silent
 	assert_equal "$(job .last_skip.reason)" claimed
 }
@@ -189,7 +189,7 @@ scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0
 	finish "$HOLDER"
 	assert_status 0
 	try "${yearly[@]}" "$lock" echo ran
-	assert_status 0
+	assert_status 75
 	assert_silent
 	assert_equal "$(job .last_skip.reason)" claimed
 }

@@ -79,7 +79,7 @@ check_settings(const struct settings *s, const struct options *o)
 {
 	struct job_spec job = options_job_of_crontab(o);
 
-	REQUIRE(s->spec.waiting.skip_status == STATUS_OK);
+	REQUIRE(s->spec.waiting.skip_succeeds);
 	REQUIRE(s->terms.grace_ms == job.lock.grace_ms);
 	REQUIRE(s->spec.lock.limit == job.lock.limit);
 	REQUIRE(s->spec.lock.with_count == job.lock.with_count);

@@ -3,7 +3,6 @@
 
 #include <unistd.h>
 
-#include "base/error/status.h"
 #include "run/job_spec.h"
 
 static void
@@ -29,7 +28,7 @@ policy_apply(struct job_spec spec, struct policy_facts facts)
 {
 	spec.policy.foreground = spec.policy.reports_late = true;
 	spec.program.retries_fork = true;
-	spec.waiting.skip_status = STATUS_OK;
+	spec.waiting.skip_succeeds = true;
 	/* The pass has slept, stored the schedule and opened the input. */
 	spec.waiting.jitter_ms = 0;
 	spec.lock.keeps_definition = true;

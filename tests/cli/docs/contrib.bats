@@ -23,16 +23,16 @@ command_in() { line_in "$1" | cut -d' ' -f6-; }
 }
 
 @test "cron.d: the file is the two daily recipes with a user, and each job runs once" {
-	local text other
+	local text row
 	use_calendar
 	stub backup
 	stub report
 	text=$(contrib cron.d/netflock | sed -nE '/^[A-Z_]+=/p; s/^(([^ ]+ ){5})root /\1/p')
 	assert_equal "$(sed 4d <<<"$text")" "$(block same-minute)"
 	assert_equal "$(sed 3d <<<"$text")" "$(block once-a-day)"
-	for other in 4 3 4 3; do
-		as_cron "$(sed "${other}d" <<<"$text")"
-		assert_status 0
+	for row in 4d=0 3d=0 4d=75 3d=75; do
+		as_cron "$(sed "${row%=*}" <<<"$text")"
+		assert_status "${row#*=}"
 		assert_silent
 	done
 	assert_ran 'backup --full' report
@@ -61,8 +61,8 @@ unit_ends() { start_unit a "$1" && ends a "$2"; }
 	assert_equal "$(setting nightly.timer OnCalendar)" "*-*-* 0$hours:$minute"
 	read -r minute hours _ < <(block once-a-day | tail -n 1)
 	assert_equal "$(setting daily.timer OnCalendar)" "*-*-* 0${hours/-/..0}:0$minute"
-	assert_equal "$(setting nightly.service ExecStart)" "$(command_in same-minute | sed 's/^netflock/& -v/')"
-	assert_equal "$(setting daily.service ExecStart)" "$(command_in once-a-day | sed 's/^netflock/& -v/')"
+	assert_equal "$(setting nightly.service ExecStart)" "$(command_in same-minute | sed 's/^netflock/& -v -E 0/')"
+	assert_equal "$(setting daily.service ExecStart)" "$(command_in once-a-day | sed 's/^netflock/& -v -E 0/')"
 	for unit in nightly daily; do assert_equal "$(setting $unit.timer Persistent)" true; done
 	for unit in nightly daily leader; do assert_equal "$(setting $unit.service KillMode)" mixed; done
 	for unit in nightly daily; do assert_equal "$(setting $unit.service Restart)" ""; done
@@ -282,7 +282,7 @@ start_pod() {
 	use_calendar
 	zone=$(contrib kubernetes/cronjob.yaml | sed -n 's/^  timeZone: //p')
 	assert_equal "$(contrib kubernetes/cronjob.yaml | sed -n 's/^  schedule: "\(.*\)"/\1/p') $(pod_command cronjob.yaml)" \
-		"$(line_in once-a-day | sed "s|--schedule '|&TZ=$zone |")"
+		"$(line_in once-a-day | sed "s|--schedule '|-E 0 &TZ=$zone |")"
 	stub report '[ "$HOST" != 3 ]'
 	for hour in 3 4 5; do
 		at 1 "$hour" 7

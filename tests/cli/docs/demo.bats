@@ -31,7 +31,7 @@ assert_demo_fails() {
 }
 
 @test "it fails if a due time runs twice" {
-	assert_demo_fails '*late*' 'shift 3' "the jobs logged 'late begins, late ends', not ''"
+	assert_demo_fails '*late*' 'shift 3; "$REAL" "$@"; exit 75' "the jobs logged 'late begins, late ends', not ''"
 }
 
 @test "it fails if no host starts the crontab's job, or both do" {

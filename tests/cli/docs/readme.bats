@@ -75,9 +75,9 @@ install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netfloc
 	stub backup 'netflock status -q nightly'
 	# Once a year, so that the two calls do not straddle a due time.
 	text=$(here "$(readme_example cron-line)" | sed 's/15 3 \* \* \*/15 3 1 1 */g')
-	for _ in first second; do
+	for expected in 0 75; do
 		as_cron "$text"
-		assert_status 0
+		assert_status $expected
 		assert_silent
 	done
 	assert_notes 'backup --full'

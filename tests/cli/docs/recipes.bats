@@ -25,18 +25,25 @@ use_crontab() {
 	read -r MINUTE HOURS _ _ _ JOB <<<"${1##*$'\n'}"
 	JOB=${JOB/"${2:-}"/${3:-}}
 	RUNS=$BATS_TEST_TMPDIR/runs MAIL_FILE=$BATS_TEST_TMPDIR/mail
-	for name in backup report poll; do stub "$name" 'echo "$WHEN=$RESULT" >>'"$RUNS"'; exit "$RESULT"'; done
+	for name in backup report poll; do stub "$name" 'echo "$WHEN=$RESULT" >>'"$RUNS"'; : >"${RAN:-/dev/null}"; exit "$RESULT"'; done
 }
 # tick DAY HOUR LATE COUNT [RESULT]: COUNT hosts, LATE minutes late, start the job together. It ends with RESULT.
 tick() {
 	at "$1" "$2" $((MINUTE + $3))
 	run_job "$1/$2" "$4" "${5:-0}"
 }
+# call_job WHEN RESULT: one host calls. Prints the status, unless it is 0 after a run, or 75 without one.
+call_job() {
+	local ran=$BATS_TEST_TMPDIR/ran.$SRANDOM status=0 usual=75
+	cron_environment "${SETTINGS[@]}" WHEN="$1" RESULT="$2" RAN="$ran" sh -c "$JOB" || status=$?
+	[ ! -e "$ran" ] || usual=0
+	[ $status = $usual ] || echo "status $status"
+}
 # run_job WHEN COUNT RESULT: COUNT hosts start the job now. A run is recorded as WHEN=RESULT.
 run_job() {
 	local i pids=()
 	for ((i = 0; i < $2; i++)); do
-		{ cron_environment "${SETTINGS[@]}" WHEN="$1" RESULT="$3" sh -c "$JOB" || echo "status $?"; } >>"$MAIL_FILE" 2>&1 &
+		call_job "$1" "$3" >>"$MAIL_FILE" 2>&1 &
 		pids+=("$!")
 	done
 	wait "${pids[@]}"
@@ -52,7 +59,7 @@ morning() {
 }
 # All runs so far, each as DAY/HOUR=STATUS.
 assert_runs() { assert_equal "$(xargs <"$RUNS")" "$*" runs; }
-# All that the hosts have printed, and each status except 0.
+# All that the hosts have printed, and the statuses that call_job has.
 assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 
 @test "same minute: one attempt a day, with late hosts, jitter, a failure and hosts that were off" {
@@ -76,7 +83,7 @@ assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 	as_shell "$(block pipefail)"
 	assert_status 3
 	as_shell "$(block pipefail)"
-	assert_status 0
+	assert_status 75
 	assert_equal "$(zcat "$STUBS/shared.gz")" data
 	assert_ran dump
 }
@@ -153,7 +160,7 @@ running() {
 	netflock reset -q nightly
 	ends a 76
 	start b "$JOB"
-	ends b
+	ends b 75
 	assert_ran 'backup --full'
 }
 
@@ -172,7 +179,7 @@ running() {
 }
 
 @test "both daily recipes outlast a server that stalls for longer than the connect timeout" {
-	local host
+	local host statuses=()
 	use_calendar
 	at 1 3 15
 	server_stop
@@ -182,7 +189,11 @@ running() {
 	done
 	wait_for_line "$ERR" 'still trying'
 	server_cont
-	for host in "${!HOSTS[@]}"; do ends "$host"; done
+	for host in "${HOSTS[@]}"; do
+		finish "$host"
+		statuses+=("$status")
+	done
+	assert_equal "$(printf '%s\n' "${statuses[@]}" | sort -n | xargs)" '0 0 75 75'
 	assert_equal "$(sort "$NOTES" | xargs)" 'backup --full report'
 }
 

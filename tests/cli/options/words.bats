@@ -144,9 +144,9 @@ manual_item() {
 	hold "$lock"
 	try -n "$lock" -- true
 	assert_status 75
-	"$NETFLOCK" --help | grep -q 'busy.*(default: 75; 0 with --schedule)' || fail "the default of -E is not 75"
+	"$NETFLOCK" --help | grep -q 'busy.*(default: 75)' || fail "the default of -E is not 75"
 	try --schedule @yearly "$lock" -- true
-	assert_status 0
+	assert_status 75
 	"$NETFLOCK" --help | grep -q 'wait.*; 0 with --schedule)' || fail "the default of -w is not 0"
 	release_holder
 }

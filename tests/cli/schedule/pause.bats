@@ -184,7 +184,7 @@ names_printed() { cut -d: -f1 <<<"$output" | xargs; }
 	release_holder "$HOLDER" 3
 	assert_status 3
 	finish "$waiter"
-	assert_status 0
+	assert_status 75
 	assert_starts
 	assert_free
 }

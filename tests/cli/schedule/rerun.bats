@@ -143,13 +143,13 @@ setup() { schedule_setup; }
 	typed() { run script -qec "'$NETFLOCK' $* --schedule '$NIGHTLY' $lock -c true" /dev/null </dev/null; }
 	hold "$lock"
 	typed
-	assert_status 0
+	assert_status 75
 	assert_output_matches 'busy: held by .*add --rerun to run it once the lock is free'
 	release_holder
 	typed
 	assert_output ''
 	typed
-	assert_status 0
+	assert_status 75
 	assert_output_matches 'skipped: the due time .* is claimed .*add --rerun to run it now'
 	typed -q
 	assert_output ''

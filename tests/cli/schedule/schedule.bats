@@ -17,10 +17,10 @@ teardown() {
 }
 
 @test "each due time starts once, however late or early a host calls" {
-	for time in '03-02 03:15' '03-02 03:22' '03-03 03:14:20' '03-03 03:15:40' '03-03 23:59'; do
-		at "2026-$time"
+	for row in '03-02 03:15=0' '03-02 03:22=75' '03-03 03:14:20=75' '03-03 03:15:40=0' '03-03 23:59=75'; do
+		at "2026-${row%=*}"
 		fire "$NIGHTLY"
-		assert_status 0
+		assert_status "${row#*=}"
 		assert_silent
 	done
 	assert_starts '2026-03-02 03:15' '2026-03-03 03:15'
@@ -57,7 +57,7 @@ teardown() {
 }
 
 @test "of twenty simultaneous callers one starts, whether they wait, share or skip" {
-	local pids pid options
+	local pids options
 	for options in -x '-w 1m' -s '--slots 3 --attempts 5' '--with other'; do
 		pids=()
 		for _ in {1..20}; do
@@ -65,10 +65,7 @@ teardown() {
 			background "$NETFLOCK" --schedule "$NIGHTLY" $options "$lock$options" -c 'echo "$NETFLOCK_NAME" >>"$STARTS"'
 			pids+=("$PID")
 		done
-		for pid in "${pids[@]}"; do
-			finish "$pid"
-			assert_status 0
-		done
+		assert_statuses_of "0$(printf ' 75%.0s' {1..19})" "${pids[@]}"
 	done
 	assert_starts "$lock"{-x,'-w 1m',-s,'--slots 3 --attempts 5','--with other'}
 }
@@ -80,8 +77,30 @@ teardown() {
 	assert_silent
 	assert_equal "$(jq -r '"\(.outcome) \(.exit_status) \(.due)"' "$BATS_TEST_TMPDIR/report")" 'skipped 9 2026-03-02T03:15:00.000Z'
 	fire "$NIGHTLY" -v
-	assert_status 0
+	assert_status 75
 	assert_said_only due-claimed 'due=2026-03-02 03:15 UTC' result=succeeded
+}
+
+@test "no kind of skip looks like a success, unless the command line or a file has -E 0" {
+	local conf=$BATS_TEST_TMPDIR/conf report=$BATS_TEST_TMPDIR/report
+	echo 'conflict-exit-code = 0' >"$conf"
+	EXIT=1 lock=claimed fire "$NIGHTLY"
+	lock=paused fire @yearly
+	netflock --pause 1d paused
+	netflock --min-hold 1h min-hold true
+	hold busy
+	for lock in claimed paused min-hold busy; do
+		schedule=$NIGHTLY
+		[ $lock != paused ] || schedule=@yearly
+		fire "$schedule" --report "$report"
+		assert_skipped $lock
+		assert_equal "$(jq .exit_status "$report")" 75
+		fire "$schedule" -E 0
+		assert_equal "$status$stderr" 0
+		NETFLOCK_CONFIG=$conf fire "$schedule"
+		assert_equal "$status$stderr" 0
+	done
+	release_holder
 }
 
 @test "a busy lock is a skip that claims nothing, and the next call catches up once" {
@@ -171,7 +190,7 @@ teardown() {
 }
 
 @test "a waiter takes the next attempt after a failure, and skips after a success" {
-	local pids=() pid
+	local pids=()
 	hold "$lock" --schedule "$NIGHTLY" --attempts 9
 	for _ in 1 2 3; do
 		background "$NETFLOCK" --schedule "$NIGHTLY" --attempts 9 -w 1m "$lock" -c 'echo retry >>"$STARTS"'
@@ -179,10 +198,7 @@ teardown() {
 	done
 	wait_for_waiters 3
 	release_holder "$HOLDER" 1
-	for pid in "${pids[@]}"; do
-		finish "$pid"
-		assert_status 0
-	done
+	assert_statuses_of '0 75 75' "${pids[@]}"
 	assert_starts retry
 	assert_free
 }
@@ -220,7 +236,7 @@ teardown() {
 	hold "$lock" --schedule "$NIGHTLY" --replace
 	touch "$BATS_TEST_TMPDIR/go"
 	finish "$late"
-	assert_status 0
+	assert_status 75
 	assert_equal "$(job .state)" held
 	release_holder
 	assert_status 0
@@ -442,7 +458,7 @@ teardown() {
 		netflock --schedule "$NIGHTLY" $option "$lock" -c 'cd / && nice uname | cat'
 		netflock "$lock" true
 		try --schedule "$NIGHTLY" $option -q "$lock" -c 'cd / && nice id | cat'
-		assert_status 0
+		assert_status 75
 		assert_said_only other-program first=uname second=id
 	done
 	at '2026-03-03 03:15'

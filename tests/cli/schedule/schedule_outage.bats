@@ -23,16 +23,7 @@ call() {
 	wait_for_line "$ERR" 'still trying'
 }
 server_is_back() { ln -s "$SERVER_DIR/s" "$SOCKET"; }
-# The statuses of all calls, in ascending order.
-assert_statuses() {
-	local pid all=()
-	for pid in "${WAITING[@]}"; do
-		finish "$pid"
-		all+=("$status")
-	done
-	tail "$BATS_TEST_TMPDIR"/*.err # shown only if the test fails
-	assert_equal "$(printf '%s\n' "${all[@]}" | sort -n | xargs)" "$*"
-}
+assert_statuses() { assert_statuses_of "$*" "${WAITING[@]}"; }
 
 @test "a call gives up when its next due time has come, unless it has -w or is a rerun" {
 	lock=daily call "$NIGHTLY"

@@ -105,12 +105,11 @@ TEST(a_schedule_changes_the_defaults)
 	static const struct {
 		const char *options;
 		bool nonblock;
-		int conflict, skip;
+		int conflict;
 		int64_t jitter_ms, grace_ms;
 	} cases[] = {
 		{ .options = "--jitter=1m",
 		    .conflict = 75,
-		    .skip = 75,
 		    .jitter_ms = MINUTE,
 		    .grace_ms = 5 * MINUTE },
 		{ .options = "--schedule=@daily --jitter=1m",
@@ -120,7 +119,6 @@ TEST(a_schedule_changes_the_defaults)
 		    .grace_ms = 6 * MINUTE },
 		{ .options = "--schedule=@daily -w1 -E3 --grace=1m",
 		    .conflict = 3,
-		    .skip = 3,
 		    .grace_ms = MINUTE },
 		{ .options = "--schedule=@daily --replace",
 		    .conflict = 75,
@@ -141,7 +139,7 @@ TEST(a_schedule_changes_the_defaults)
 		assert_int_equal(job.waiting.nonblock, cases[i].nonblock);
 		assert_int_equal(
 		    job.waiting.conflict_status, cases[i].conflict);
-		assert_int_equal(job.waiting.skip_status, cases[i].skip);
+		assert_false(job.waiting.skip_succeeds);
 		assert_int_equal(job.waiting.jitter_ms, cases[i].jitter_ms);
 		assert_int_equal(job.lock.grace_ms, cases[i].grace_ms);
 	}

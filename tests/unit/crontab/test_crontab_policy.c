@@ -63,8 +63,7 @@ TEST(as_cron_overrides_the_configuration_but_not_the_command_line)
 
 TEST(a_run_does_not_repeat_what_its_pass_has_done)
 {
-	const struct job_spec given = { .waiting = { .jitter_ms = 1000,
-					    .skip_status = 75 },
+	const struct job_spec given = { .waiting.jitter_ms = 1000,
 		.caller.closed_fds = 07 };
 	struct job_spec spec = policy_apply(given, (struct policy_facts){ 0 });
 
@@ -72,7 +71,7 @@ TEST(a_run_does_not_repeat_what_its_pass_has_done)
 	assert_int_equal(spec.caller.closed_fds, 06);
 	assert_true(spec.lock.keeps_definition);
 	assert_true(spec.policy.foreground && spec.program.retries_fork);
-	assert_int_equal(spec.waiting.skip_status, 0);
+	assert_true(spec.waiting.skip_succeeds);
 }
 
 RUN_TESTS()

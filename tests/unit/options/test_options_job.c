@@ -28,7 +28,7 @@ enum { FD_FILE = 20, FD_PIPE, FD_SOCKET, FD_PATH, FD_EVENT, FD_OTHER };
 static const char defaults[] =
     "name=a argv=c renewed=1 default_ttl=1 ttl=30000 kill_after=5000 io=2000 "
     "limit=1 grace_ms=300000 attempts=1 keep_history=20 summary_ms=3456000000 "
-    "poll_ms=-1 signal_ms=1000 wait_ms=-1 conflict_status=75 skip_status=75 "
+    "poll_ms=-1 signal_ms=1000 wait_ms=-1 conflict_status=75 "
     "stop_timeout=5000 shutdown_grace=3000 stop_signal=15 foreground=1";
 
 /* The tables list what differs from this, in the same form. */
@@ -110,7 +110,7 @@ add_waiting(struct text *out, const struct job_waiting *w)
 	NUMBER(w, replace);
 	NUMBER(w, if_unreachable);
 	NUMBER(w, conflict_status);
-	NUMBER(w, skip_status);
+	NUMBER(w, skip_succeeds);
 	NUMBER(w, full_attempt);
 	NUMBER(w, silent);
 }
@@ -197,8 +197,8 @@ static const struct call run_options[] = {
 	{ .line = "-n a c", .result = "nonblock=1 expects_busy=1" },
 	{ .line = "-w0 a c", .result = "nonblock=1 expects_busy=1 wait_ms=0" },
 	{ .line = "-w1ms a c", .result = "wait_ms=1" },
-	{ .line = "-E3 a c", .result = "conflict_status=3 skip_status=3" },
-	{ .line = "-E0 a c", .result = "conflict_status=0 skip_status=0" },
+	{ .line = "-E3 a c", .result = "conflict_status=3" },
+	{ .line = "-E0 a c", .result = "conflict_status=0" },
 	{ .line = "--if-waiting=skip a c", .result = "alone=1" },
 	{ .line = "--if-waiting=wait -x -o a c" },
 	{ .line = "--replace a c", .result = "replace=1" },
@@ -244,16 +244,16 @@ static const struct call run_options[] = {
 	{ .line = "--protocol=python-redis-lock --signal-expire=2 a c",
 	    .result = "signal_ms=2000" },
 	{ .line = "--schedule=@daily --attempts=3 a c",
-	    .result = "schedule=@daily attempts=3 nonblock=1 skip_status=0" },
+	    .result = "schedule=@daily attempts=3 nonblock=1" },
 	{ .line = "--schedule=@daily --min-hold=2 -E0 a c",
 	    .result = "min_hold_ms=2000 schedule=@daily nonblock=1 "
-		      "conflict_status=0 skip_status=0" },
+		      "conflict_status=0" },
 	{ .line = "--schedule=@daily --rerun --min-hold=2 -E3 a c",
 	    .result = "schedule=@daily rerun=1 nonblock=1 "
-		      "conflict_status=3 skip_status=3" },
+		      "conflict_status=3" },
 	{ .line = "--schedule=@daily --jitter=1 --grace=2 -n a c",
 	    .result = "schedule=@daily grace_ms=2000 nonblock=1 "
-		      "expects_busy=1 jitter_ms=1000 skip_status=0" },
+		      "expects_busy=1 jitter_ms=1000" },
 };
 
 TEST(each_option_of_a_run_changes_only_its_own_members)
@@ -310,7 +310,7 @@ static const struct call displacements[] = {
 	    .result = "nonblock=1 expects_busy=1 if_unreachable=2" },
 	{ .config = "once-per = 1h",
 	    .line = "--schedule=@daily a c",
-	    .result = "schedule=@daily nonblock=1 skip_status=0" },
+	    .result = "schedule=@daily nonblock=1" },
 	{ .config = "fallback = file:/d",
 	    .line = "--slots=2 a c",
 	    .result = "limit=2" },
@@ -336,11 +336,10 @@ TEST(a_script_outlives_the_call_only_with_a_pid)
 		{ .line = "acquire --pid=1 --on-lost=warn -t30 a",
 		    .result = "renewed=1 warn_only=1 pid=1 outlives_call=1" },
 		{ .config = "conflict-exit-code = 0",
-		    .line = "acquire -t30 a",
-		    .result = "skip_status=0" },
+		    .line = "acquire -t30 a" },
 		{ .config = "conflict-exit-code = 3",
 		    .line = "acquire -t30 a",
-		    .result = "conflict_status=3 skip_status=3" },
+		    .result = "conflict_status=3" },
 		{ .config = "max-runtime = 1\nfallback = /b\nonce-per = 1h",
 		    .line = "acquire -t30 a" },
 	};
@@ -355,11 +354,8 @@ TEST(a_descriptor_is_locked_under_its_path_or_the_given_name)
 {
 	static const struct call calls[] = {
 		{ .line = "--name=a 20", .result = "name=a named=1" },
-		{ .line = "-E0 20",
-		    .result = "conflict_status=0 skip_status=0" },
-		{ .config = "conflict-exit-code = 0",
-		    .line = "20",
-		    .result = "skip_status=0" },
+		{ .line = "-E0 20", .result = "conflict_status=0" },
+		{ .config = "conflict-exit-code = 0", .line = "20" },
 		{ .config = "frob = 1",
 		    .line = "NETFLOCK_URL=nonsense --unlock 20",
 		    .result = "unlock=1" },
@@ -485,8 +481,8 @@ TEST(a_standard_descriptor_that_the_caller_closed_is_not_open)
 	}
 }
 
-#define FLOCK_JOB                                                             \
-	"name=~/shared argv=0 summary_ms=-1 conflict_status=1 skip_status=1 " \
+#define FLOCK_JOB                                               \
+	"name=~/shared argv=0 summary_ms=-1 conflict_status=1 " \
 	"full_attempt=1 silent=1 foreground=0 local_first=1 outlives_call=1"
 #define WITH_FILE "argv=c summary_ms=3456000000"
 #define NO_LEASE "ttl=0 kill_after=0 io=0"
@@ -517,12 +513,10 @@ TEST(the_link_takes_the_options_of_flock)
 		{ .line = "flock -w 8999999999 20",
 		    .result = "wait_ms=8999999999000" },
 		{ .line = "flock -w 9000000000 20" },
-		{ .line = "flock -E0 20",
-		    .result = "conflict_status=0 skip_status=0" },
+		{ .line = "flock -E0 20", .result = "conflict_status=0" },
 		{ .line = "flock --conflict-exit-code 255 20",
-		    .result = "conflict_status=255 skip_status=255" },
-		{ .line = "flock -E 010 20",
-		    .result = "conflict_status=10 skip_status=10" },
+		    .result = "conflict_status=255" },
+		{ .line = "flock -E 010 20", .result = "conflict_status=10" },
 		{ .line = "flock -o 20", .result = "close=1" },
 		{ .line = "flock --close 20", .result = "close=1" },
 		{ .line = "flock -F 20", .result = "no_fork=1" },
@@ -590,8 +584,7 @@ TEST(the_link_uses_no_server_for_an_unlock_or_a_local_path)
 		    .said = "conf:1: unknown key 'frob'" },
 		{ .config = "frob = 1",
 		    .line = "flock -E78 20",
-		    .result = "name=0 " NO_LEASE
-			      " conflict_status=78 skip_status=78 " NO_STOP
+		    .result = "name=0 " NO_LEASE " conflict_status=78 " NO_STOP
 			      " local_only=1 failed=70",
 		    .said = "conf:1: unknown key 'frob'" },
 		{ .config = "ttl = 1",
@@ -840,8 +833,7 @@ TEST(a_comment_overrides_the_options_of_its_crontab)
 		    .said = "status 64: a quote is not closed" },
 	};
 
-	compare_with(
-	    "--crontab=f a", "argv=0 nonblock=1 skip_status=0 foreground=0");
+	compare_with("--crontab=f a", "argv=0 nonblock=1 foreground=0");
 	CHECK_CALLS(calls, describe_commented_job);
 }
 

@@ -203,20 +203,19 @@ set_up(void **state)
 	static char word[] = "true", *argv[] = { word, NULL };
 
 	(void)state;
-	t = (struct fixture){ .spec = { .server = { .backend = &backend,
-					    .url = &first,
-					    .prefix = "p",
-					    .connect_ms = 5000 },
-				  .lock = { .name = name,
-				      .renewed = true,
-				      .terms.io = MS(2000) },
-				  .waiting = { .wait_ms = -1,
-				      .conflict_status = 75,
-				      .skip_status = 9 },
-				  .program.argv = argv,
-				  .caller.chain = "" },
-		.outcomes = {
-		    { .holder.name = name }, { .holder.name = name } } };
+	t = (struct fixture){
+		.spec = { .server = { .backend = &backend,
+			      .url = &first,
+			      .prefix = "p",
+			      .connect_ms = 5000 },
+		    .lock = { .name = name,
+			.renewed = true,
+			.terms.io = MS(2000) },
+		    .waiting = { .wait_ms = -1, .conflict_status = 75 },
+		    .program.argv = argv,
+		    .caller.chain = "" },
+		.outcomes = { { .holder.name = name }, { .holder.name = name } }
+	};
 	transcript[0] = '\0';
 	return 0;
 }
@@ -327,6 +326,7 @@ static const struct refusal {
 	bool nonblock, scheduled, rerun, verbose, terminal, silent, cooling,
 	    expired;
 	bool tolerates; /* -E 0 */
+	bool in_crontab;
 	int status;
 	const char *said;
 } refusals[] = {
@@ -376,35 +376,35 @@ static const struct refusal {
 	{ .name = "a claimed due time",
 	    .result = RESULT_NEEDLESS,
 	    .scheduled = true,
-	    .status = 9 },
+	    .status = 75 },
 	{ .name = "the same with -v",
 	    .result = RESULT_NEEDLESS,
 	    .scheduled = true,
 	    .verbose = true,
-	    .status = 9,
+	    .status = 75,
 	    .said = "skipped: skipped: why" NOT_RUN },
 	{ .name = "the same by hand",
 	    .result = RESULT_NEEDLESS,
 	    .scheduled = true,
 	    .terminal = true,
-	    .status = 9,
+	    .status = 75,
 	    .said =
 		"skipped: skipped: why (add --rerun to run it now)" NOT_RUN },
 	{ .name = "a scheduled call behind a waiter",
 	    .result = RESULT_CROWDED,
 	    .scheduled = true,
-	    .status = 9 },
+	    .status = 75 },
 	{ .name = "a scheduled call with -n",
 	    .result = RESULT_BUSY,
 	    .scheduled = true,
 	    .nonblock = true,
-	    .status = 9 },
+	    .status = 75 },
 	{ .name = "that by hand",
 	    .result = RESULT_BUSY,
 	    .scheduled = true,
 	    .nonblock = true,
 	    .terminal = true,
-	    .status = 9,
+	    .status = 75,
 	    .said = "busy: busy: " HELD
 		    " (add --rerun to run it once the lock is free)" NOT_RUN },
 	{ .name = "that during --min-hold",
@@ -413,7 +413,7 @@ static const struct refusal {
 	    .nonblock = true,
 	    .terminal = true,
 	    .cooling = true,
-	    .status = 9,
+	    .status = 75,
 	    .said = "busy: busy: kept by --min-hold for 7.5s more after " WHO
 		    " (dump) (add --rerun to run it now)" NOT_RUN },
 	{ .name = "a scheduled call with -w",
@@ -421,7 +421,23 @@ static const struct refusal {
 	    .scheduled = true,
 	    .status = 75,
 	    .said = "busy: gave up after 3s: " HELD NOT_RUN },
+	{ .name = "a crontab's claimed due time",
+	    .result = RESULT_NEEDLESS,
+	    .scheduled = true,
+	    .in_crontab = true },
+	{ .name = "a crontab's busy lock",
+	    .result = RESULT_BUSY,
+	    .scheduled = true,
+	    .nonblock = true,
+	    .in_crontab = true },
+	{ .name = "a crontab's job with -w",
+	    .result = RESULT_BUSY,
+	    .scheduled = true,
+	    .in_crontab = true,
+	    .status = 75,
+	    .said = "busy: gave up after 3s: " HELD NOT_RUN },
 	{ .name = "a rerun",
+	    .in_crontab = true,
 	    .result = RESULT_NEEDLESS,
 	    .scheduled = true,
 	    .rerun = true,
@@ -438,7 +454,7 @@ TEST(each_way_of_giving_up_has_its_status_and_message)
 		t.spec.waiting = (struct job_waiting){ .nonblock = r->nonblock,
 			.wait_ms = 3000,
 			.conflict_status = r->tolerates ? 0 : 75,
-			.skip_status = 9,
+			.skip_succeeds = r->in_crontab,
 			.silent = r->silent };
 		t.spec.lock.schedule = r->scheduled ? &schedule : NULL;
 		t.spec.lock.rerun = r->rerun;

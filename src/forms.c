@@ -43,8 +43,7 @@ const struct options_form forms[] = {
 		    "others skip it.\n"
 		    "# For a long job, raise --ttl: it sets the outage that "
 		    "the job survives.\n"
-		    "netflock --schedule @daily --if-unreachable wait nightly "
-		    "-c 'backup --full'",
+		    "netflock --schedule @daily nightly -c 'backup --full'",
 		.manual = "netflock",
 		.main_options = OPTIONS_LIST(OPTION_URL, OPTION_NONBLOCK,
 		    OPTION_WAIT, OPTION_CONFLICT, OPTION_SCHEDULE,

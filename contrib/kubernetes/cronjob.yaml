@@ -35,11 +35,10 @@ spec:
                 capabilities: {drop: [ALL]}
               # The pod does not get timeZone, so repeat it here. Other zones than UTC need tzdata in the image.
               # A node whose clock is behind the controller's can miss the due time. The next pod then catches up.
-              # A pod waits for the lock server until the next due time. To limit that, add "-w", "50m".
               # For a long job, raise --ttl: it sets the outage of the lock server that the job survives.
               # With -E 0, a pod that skips the job does not fail.
               command: ["netflock", "-E", "0", "--schedule", "TZ=Etc/UTC 7 3 * * *", "--attempts", "7",
-                        "--min-hold", "5m", "--if-unreachable", "wait", "daily", "--"]
+                        "--min-hold", "5m", "daily", "--"]
               args: ["/usr/local/bin/report"]
               env:
                 - name: NETFLOCK_URL

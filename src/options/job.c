@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "options/job.h"
 
+#include <unistd.h>
+
 #include "options/inner.h"
 #include "run/job.h"
+#include "run/outage.h"
 
 /* With the default --stop-timeout and a release, this fits Docker's 10 s. */
 #define SHUTDOWN_GRACE (3000 * DEADLINE_MS)
@@ -113,6 +116,7 @@ apply_schedule(struct job_spec *spec, const struct options *o)
 {
 	struct job_waiting *waiting = &spec->waiting;
 
+	spec->policy.reports_late = true;
 	if (!options_given(o, OPTION_WAIT) && !waiting->replace)
 		waiting->nonblock = true;
 	if (!options_given(o, OPTION_GRACE))
@@ -126,14 +130,37 @@ apply_schedule(struct job_spec *spec, const struct options *o)
 		waiting->conflict_status = STATUS_BUSY;
 }
 
+/*
+ * rules.md: a short outage.  This time begins after the jitter, and not at the
+ * due time: a timer may make up for a start that it missed long ago.
+ */
+static int64_t
+retry_ms_of(const struct job_spec *spec, const struct options *o)
+{
+	struct outage_facts facts = { .left_ms =
+					  options_number(o, OPTION_GRACE),
+		.on_terminal = isatty(STDERR_FILENO),
+		.sets_timeout = spec->server.sets_connect };
+
+	if (spec->lock.rerun || spec->fallback.url != NULL ||
+	    options_given(o, OPTION_IF_UNREACHABLE))
+		return 0;
+	if (spec->waiting.wait_ms > 0)
+		facts.left_ms =
+		    deadline_min(facts.left_ms, spec->waiting.wait_ms);
+	return outage_retry_ms(&facts);
+}
+
 struct job_spec
 options_job_of_command(const struct options *o)
 {
 	struct job_spec spec = job_of(o);
 
 	spec.policy.foreground = true;
-	if (spec.lock.schedule != NULL)
+	if (spec.lock.schedule != NULL) {
 		apply_schedule(&spec, o);
+		spec.waiting.retry_ms = retry_ms_of(&spec, o);
+	}
 	return spec;
 }
 

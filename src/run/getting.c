@@ -419,7 +419,7 @@ pursue(struct job *job, const struct job_budget *budget, struct failure *f)
 		.wait_until = until == DEADLINE_NEVER ? until
 		    : until - (deadline_now() - job->began),
 		.connect_ns = connect_time(job, budget),
-		.retry_until = how->retry_until,
+		.retry_until = job->began + how->retry_ms * DEADLINE_MS,
 		.busy = how->replace ? replace : NULL,
 		.waiting = say_waiting,
 		.outage = say_outage,

@@ -29,7 +29,7 @@ struct job_waiting {
 	bool alone;	   /* skip the job if the lock has waiters */
 	bool replace;	   /* stop the holders */
 	enum job_unreachable if_unreachable;
-	int64_t retry_until; /* no server is unreachable before this instant */
+	int64_t retry_ms;    /* no server is unreachable before this is over */
 	int conflict_status; /* the exit status if busy or skipped */
 	bool skip_succeeds;  /* except that a scheduled skip has status 0 */
 	/* As with flock(2), even the shortest wait acquires a free lock. */

@@ -14,6 +14,24 @@
 /* Every call may wait until shortly before cron can make the next. */
 #define SHORT_OUTAGE (50000 * DEADLINE_MS)
 
+int64_t
+outage_retry_ms(const struct outage_facts *f)
+{
+	bool interactive = f->on_terminal && !f->loop;
+
+	return interactive || f->sets_timeout || f->left_ms < 0 ? 0
+								: f->left_ms;
+}
+
+/* Whether the user's --wait is what keeps JOB waiting for the server. */
+static bool
+is_within_wait(const struct job *job)
+{
+	return job->budget.wait_ms > 0 &&
+	       (job->outcome.answered ||
+		   job->spec->waiting.if_unreachable == UNREACHABLE_WAIT);
+}
+
 static bool
 is_superseded(const struct lock_request *want)
 {
@@ -48,8 +66,7 @@ outage_keep_waiting(struct outage *state, const struct job *job, int64_t lasted,
 	const char *reason = NULL;
 
 	/* The second request withdraws a claim whose reply was lost. */
-	if (want->schedule == NULL || want->rerun ||
-	    job->budget.wait_ms != -1 ||
+	if (want->schedule == NULL || want->rerun || is_within_wait(job) ||
 	    lasted < 2 * job->budget.connect_ms * DEADLINE_MS)
 		return true;
 	if (is_superseded(want))

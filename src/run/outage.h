@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * How long a scheduled call waits for an unreachable server if no --wait limits
- * it (rules.md: no pile of calls).
+ * How long a scheduled job waits for an unreachable server.
  *
- * Steps of use: begin with OUTAGE_INIT; outage_keep_waiting() after each failed
- * request; outage_end() before the command starts.
+ * Steps of use: outage_retry_ms() gives the limit.  To end the wait earlier
+ * (rules.md: no pile of calls), begin with OUTAGE_INIT; outage_keep_waiting()
+ * after each failed request; outage_end() before the command starts.
  */
 #ifndef RUN_OUTAGE_H
 #define RUN_OUTAGE_H
@@ -14,6 +14,16 @@
 
 struct failure;
 struct job;
+
+struct outage_facts {
+	int64_t left_ms; /* until it is too late for the job; may be negative */
+	bool loop;
+	bool on_terminal;
+	bool sets_timeout; /* the user has chosen the connect timeout */
+};
+
+/* For how long attempts go on, or 0 (rules.md: a short outage).  Pure. */
+int64_t outage_retry_ms(const struct outage_facts *f);
 
 struct outage {
 	int socket; /* marks this call as the one that waits; or -1 */

@@ -59,8 +59,8 @@ spec_of(struct start_run *run, const struct start *s)
 	spec.lock.due_ms = s->due_ms;
 	spec.waiting.alone |= s->repeated && !spec.waiting.nonblock;
 	if (s->job->settings->terms.outage == DUE_FAILS)
-		spec.waiting.retry_until = s->retry_until;
-	spec.policy.hides_outage = message_is_mailed();
+		spec.waiting.retry_ms =
+		    (s->retry_until - deadline_now()) / DEADLINE_MS;
 	spec.program.variables = run->variables;
 	spec.program.directory = directory_of(s);
 	if (s->output != NULL && s->output->pipe != -1)

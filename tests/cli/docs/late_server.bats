@@ -10,13 +10,8 @@ load ../recipes
 
 # Each row has a function that prints an example as a shell command, and the arguments of that function.
 UNATTENDED=(
-	'from_help run'
-	'from_readme cron-line'
 	'from_manual report'
 	'from_manual descriptor'
-	'from_recipes same-minute'
-	'from_recipes pipefail'
-	'from_recipes once-a-day'
 	'from_recipes migrate'
 	'from_recipes schema 1'
 	'from_recipes schema 2'
@@ -31,13 +26,21 @@ UNATTENDED=(
 	'from_client inside-ssh'
 	'from_client inside-systemctl'
 	'from_client inside-systemd-run'
+	'from_script entrypoint.sh'
+	'pod_command init-container.yaml'
+)
+# These wait because of their schedule, so only with the default connect timeout.
+SCHEDULED=(
+	'from_help run'
+	'from_readme cron-line'
+	'from_recipes same-minute'
+	'from_recipes pipefail'
+	'from_recipes once-a-day'
 	'from_cron_d nightly'
 	'from_cron_d daily'
 	'from_unit nightly.service'
 	'from_unit daily.service'
-	'from_script entrypoint.sh'
 	'pod_command cronjob.yaml'
-	'pod_command init-container.yaml'
 )
 # The other examples, by the reason why they need not wait.
 BY_HAND=(start first-lock status operate health retire pause-lock flock-divert flock-doctor)
@@ -89,7 +92,7 @@ assert_work_done() {
 }
 
 @test "each example of the README, the recipes and contrib is in the table, or has a reason not to wait" {
-	local known=("${UNATTENDED[@]}" "${BY_HAND[@]}" "${NO_CALL[@]}" "${REPEATED[@]}" "${MAY_SKIP[@]}") names
+	local known=("${UNATTENDED[@]}" "${SCHEDULED[@]}" "${BY_HAND[@]}" "${NO_CALL[@]}" "${REPEATED[@]}" "${MAY_SKIP[@]}") names
 	names=$(sed -n 's/^<!-- example: \(.*\) -->$/\1/p' "$README" "$PAGE" && basename -a "$HERE"/contrib/{systemd,kubernetes}/*)
 	assert_equal "$(grep -vxFf <(tr ' ' '\n' <<<"${known[*]}") <<<"$names")" '' "examples that are not listed"
 }
@@ -103,13 +106,13 @@ assert_work_done() {
 }
 
 # bats test_tags=long
-@test "with default settings, they and the README's crontab outlast an outage of 10 seconds" {
+@test "with default settings, they, the scheduled ones and the README's crontab outlast an outage of 10 seconds" {
 	use_calendar
 	at 1 3 15
 	readme_example crontab-file | sed "s|/srv/shared|$STUBS|" >"$STUBS/shop.cron"
 	stub reindex
-	start_examples '' "${UNATTENDED[@]}" 'from_readme crontab'
+	start_examples '' "${UNATTENDED[@]}" "${SCHEDULED[@]}" 'from_readme crontab'
 	gives_up -w 1h
-	gives_up --schedule @daily
-	assert_work_done "${UNATTENDED[@]}" 'from_readme crontab'
+	gives_up --schedule @daily --if-unreachable fail
+	assert_work_done "${UNATTENDED[@]}" "${SCHEDULED[@]}" 'from_readme crontab'
 }

@@ -178,13 +178,14 @@ running() {
 	assert_runs 1/5=0
 }
 
+# bats test_tags=long
 @test "both daily recipes outlast a server that stalls for longer than the connect timeout" {
 	local host statuses=()
 	use_calendar
 	at 1 3 15
 	server_stop
 	for host in {same-minute,once-a-day}.{1,2}; do
-		use_crontab "$(block "${host%.*}")" 'netflock ' "netflock --connect-timeout $(stretch 200)ms "
+		use_crontab "$(block "${host%.*}")" 'netflock ' 'netflock -v '
 		start "$host" "RESULT=0 $JOB"
 	done
 	wait_for_line "$ERR" 'still trying'
@@ -241,7 +242,7 @@ due() {
 	local new old
 	use_calendar
 	new=$(block same-minute)
-	old=${new/"--schedule '15 3 * * *' --if-unreachable wait"/-n -E 0 --min-hold 5m}
+	old=${new/"--schedule '15 3 * * *'"/-n -E 0 --min-hold 5m}
 	use_crontab "$old"
 	tick 1 3 0 1
 	use_crontab "$new"

@@ -6,13 +6,20 @@
 load ../common
 load ../clock
 load ../health
+load ../proxy
 load ../schedule
+
+RARE='0 0 29 2 *'
 
 setup_file() { clock_setup_file; }
 setup() {
 	schedule_setup
 	SOCKET=$SERVER_DIR/late$BATS_TEST_NUMBER
 	WAITING=()
+}
+teardown() {
+	proxy_end
+	common_teardown
 }
 
 # call SCHEDULE [OPTION]...: return when the call has noticed the outage.
@@ -21,6 +28,34 @@ call() {
 		"$lock" -c 'echo "$NETFLOCK_NAME" >>"$STARTS"'
 	WAITING+=("$PID")
 	wait_for_line "$ERR" 'still trying'
+}
+# plain_call SCHEDULE [OPTION]...: the same with the default timeouts. Only -v shows when it has noticed the outage.
+plain_call() {
+	background "$NETFLOCK" -v -u "unix://$SOCKET" --schedule "$@" "$lock" -c 'echo "$NETFLOCK_NAME" >>"$STARTS"'
+	WAITING+=("$PID")
+	wait_for_line "$ERR" 'still trying'
+}
+# After use_boot_clock, "elapse SECONDS" puts the callers' timers that far ahead.
+use_boot_clock() {
+	export BOOTSHIM=$BATS_TEST_TMPDIR/boot
+	elapse 0
+	sed -i 's/clockshim\.so/bootshim.so/' "$NETFLOCK"
+	step 0
+}
+elapse() {
+	echo $(($1 * 1000)) >"$BOOTSHIM.new"
+	mv "$BOOTSHIM.new" "$BOOTSHIM"
+}
+# silent_call RULE [OPTION]...: a call with the default settings, whose first 6 requests meet this rule of the proxy.
+silent_call() {
+	proxy acquire:{1..6}:"$1"
+	background "$NETFLOCK" -u "$PROXY" --schedule "$RARE" "${@:2}" "$lock" -c 'echo ran >>"$STARTS"'
+	wait_until asked_at_least acquire 2
+}
+proxy_remove() {
+	proxy_end
+	finish "$PROXY_PID"
+	rm -f "${PROXY#unix://}" "$ASKED"
 }
 server_is_back() { ln -s "$SERVER_DIR/s" "$SOCKET"; }
 assert_statuses() { assert_statuses_of "$*" "${WAITING[@]}"; }
@@ -40,20 +75,93 @@ assert_statuses() { assert_statuses_of "$*" "${WAITING[@]}"; }
 
 @test "of the calls for one due time, one keeps waiting after the first minute" {
 	local logs=()
-	export BOOTSHIM=$BATS_TEST_TMPDIR/boot
-	echo 0 >"$BOOTSHIM"
-	sed -i 's/clockshim\.so/bootshim.so/' "$NETFLOCK"
-	step 0
-	for name in "$lock" "$lock" "$lock" other; do
-		lock=$name call '0 0 29 2 *'
+	use_boot_clock
+	lock=other call "$RARE"
+	logs+=("$ERR")
+	call "$RARE"
+	logs+=("$ERR")
+	for option in -x -w0; do
+		plain_call "$RARE" $option
 		logs+=("$ERR")
 	done
 	given_up() { [ "$(cat "${logs[@]}" | grep -c 'another call on this host keeps waiting')" = "$1" ]; }
 	given_up 0
-	echo 60000 >"$BOOTSHIM.new"
-	mv "$BOOTSHIM.new" "$BOOTSHIM"
+	elapse 60
 	wait_until given_up 2
 	server_is_back
 	assert_statuses 0 0 69 69
 	assert_equal "$(sort "$STARTS" | xargs)" "other $lock"
+}
+
+@test "with default settings, a call outlasts a server that is down or loading, and is silent" {
+	local rule
+	use_boot_clock
+	for rule in refuse say=-LOADING; do
+		$R FLUSHALL
+		elapse 0
+		silent_call "$rule"
+		elapse 240
+		finish
+		assert_equal "$status:$(cat "$OUT" "$ERR")" 0: "$rule"
+		proxy_remove
+	done
+	assert_starts ran ran
+}
+
+@test "a call gives up in one line when its grace or its -w is over" {
+	local row
+	use_boot_clock
+	for row in 301: '61:--grace 1m' '31:-w 30'; do
+		elapse 0
+		proxy acquire:1+:refuse
+		# shellcheck disable=SC2086
+		background "$NETFLOCK" -u "$PROXY" --schedule "$RARE" ${row#*:} "$lock" true
+		wait_until asked_at_least acquire 2
+		elapse "${row%:*}"
+		finish
+		assert_equal "$status $(wc -l <"$ERR") $(grep -c 'the command was not run$' "$ERR")" '69 1 1' "$row"
+		proxy_remove
+	done
+}
+
+@test "with default settings or -w alone, a call stops at its next due time" {
+	plain_call '* * * * *'
+	plain_call '* * * * *' -w 1h
+	at '2026-03-02 03:17'
+	assert_statuses 69 69
+	assert_equal "$(cat "$BATS_TEST_TMPDIR"/*.err | grep -c 'the next due time has come')" 2
+}
+
+@test "a call does not outlast its connect timeout on a terminal, or if the user has chosen" {
+	use_boot_clock
+	plain_call "$RARE" --if-unreachable fail
+	plain_call "$RARE" --connect-timeout 8s
+	plain_call "$RARE" --rerun
+	background script -qec "'$NETFLOCK' -u 'unix://$SOCKET' --schedule '$RARE' $lock true" /dev/null </dev/null
+	WAITING+=("$PID")
+	wait_for_line "$OUT" 'still trying'
+	elapse 9
+	assert_statuses 69 69 69 69
+}
+
+@test "a call does not wait for an error that will not pass, and a signal ends its wait" {
+	fire "$RARE" -u "unix://nobody:wrong@$SERVER_DIR/s"
+	assert_status 77
+	fire "$RARE" -u "nonsense://$SOCKET"
+	assert_status 78
+	plain_call "$RARE"
+	kill -TERM "$PID"
+	assert_statuses 143
+	assert_starts
+}
+
+@test "a run that ends during an outage has its own result, and is silent" {
+	for EXIT in 0 3; do
+		proxy release:{1..12}:say=-LOADING
+		lock=$lock.$EXIT fire "$NIGHTLY" -u "$PROXY" --io-timeout 200ms
+		assert_status $EXIT
+		assert_silent
+		assert_equal "$(job '.state, .last_result' "$lock.$EXIT")" "free $([ $EXIT = 0 ] && echo success || echo failure)"
+		proxy_remove
+	done
 }

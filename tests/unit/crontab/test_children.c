@@ -449,7 +449,7 @@ TEST(a_job_becomes_a_scheduled_run)
 		s = start_of(0);
 		s.repeated = row->repeated;
 		s.copies.is_copy = row->copy;
-		s.retry_until = 77;
+		s.retry_until = deadline_after_ms(77);
 		s.output = &output;
 		assert_int_equal(start_prepare(&run, &s), 0);
 		assert_string_equal(spec->lock.name, "shop/a");
@@ -459,7 +459,7 @@ TEST(a_job_becomes_a_scheduled_run)
 		    spec->lock.schedule, row->copy ? NULL : &run.schedule);
 		assert_int_equal(spec->waiting.alone, row->alone);
 		assert_int_equal(
-		    spec->waiting.retry_until, row->waits_for_server ? 0 : 77);
+		    spec->waiting.retry_ms, row->waits_for_server ? 0 : 77);
 		assert_int_equal(spec->program.output, row->copy ? 9 : 0);
 		assert_int_equal(
 		    spec->program.directory == NULL, row->directory == NULL);

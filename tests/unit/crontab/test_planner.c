@@ -2,7 +2,6 @@
 /* suite: tier=quick area=crontab sanitized limit=60 */
 /* The planner, for a file whose one job is due each minute. */
 #include "crontab/plan/planner.h"
-#include "crontab/plan/retry.h"
 
 #include "support/test.h"
 
@@ -294,27 +293,6 @@ TEST(the_standbys_learn_what_is_left)
 		    got.leftovers != row->leftovers || !got.dispatched)
 			fail_msg("row %zu", i);
 	}
-}
-
-TEST(an_unattended_pass_retries_until_shortly_before_the_next)
-{
-	static const struct {
-		struct retry_facts facts;
-		int64_t window_ms;
-	} rows[] = {
-		{ { .elapsed_ms = 1000 }, 53000 },
-		{ { .elapsed_ms = -2000 }, 56000 },
-		{ { .elapsed_ms = 53999 }, 1 },
-		{ { .elapsed_ms = 70000 }, 0 },
-		{ { .on_terminal = true }, 0 },
-		{ { .on_terminal = true, .loop = true }, 54000 },
-		{ { .sets_timeout = true }, 0 },
-		{ { .sets_timeout = true, .loop = true }, 0 },
-	};
-
-	for (size_t i = 0; i < COUNT(rows); i++)
-		assert_int_equal(
-		    retry_window_ms(&rows[i].facts), rows[i].window_ms);
 }
 
 TEST(a_request_has_the_terms_of_its_job)

@@ -109,6 +109,7 @@ add_waiting(struct text *out, const struct job_waiting *w)
 	NUMBER(w, alone);
 	NUMBER(w, replace);
 	NUMBER(w, if_unreachable);
+	NUMBER(w, retry_ms);
 	NUMBER(w, conflict_status);
 	NUMBER(w, skip_succeeds);
 	NUMBER(w, full_attempt);
@@ -244,16 +245,16 @@ static const struct call run_options[] = {
 	{ .line = "--protocol=python-redis-lock --signal-expire=2 a c",
 	    .result = "signal_ms=2000" },
 	{ .line = "--schedule=@daily --attempts=3 a c",
-	    .result = "schedule=@daily attempts=3 nonblock=1" },
+	    .result = "schedule=@daily attempts=3 nonblock=1 retry_ms=300000" },
 	{ .line = "--schedule=@daily --min-hold=2 -E0 a c",
 	    .result = "min_hold_ms=2000 schedule=@daily nonblock=1 "
-		      "conflict_status=0" },
+		      "retry_ms=300000 conflict_status=0" },
 	{ .line = "--schedule=@daily --rerun --min-hold=2 -E3 a c",
 	    .result = "schedule=@daily rerun=1 nonblock=1 "
 		      "conflict_status=3" },
 	{ .line = "--schedule=@daily --jitter=1 --grace=2 -n a c",
 	    .result = "schedule=@daily grace_ms=2000 nonblock=1 "
-		      "expects_busy=1 jitter_ms=1000" },
+		      "expects_busy=1 jitter_ms=1000 retry_ms=2000" },
 };
 
 TEST(each_option_of_a_run_changes_only_its_own_members)
@@ -310,7 +311,7 @@ static const struct call displacements[] = {
 	    .result = "nonblock=1 expects_busy=1 if_unreachable=2" },
 	{ .config = "once-per = 1h",
 	    .line = "--schedule=@daily a c",
-	    .result = "schedule=@daily nonblock=1" },
+	    .result = "schedule=@daily nonblock=1 retry_ms=300000" },
 	{ .config = "fallback = file:/d",
 	    .line = "--slots=2 a c",
 	    .result = "limit=2" },
@@ -325,6 +326,49 @@ TEST(the_command_line_displaces_what_contradicts_it_in_a_file)
 {
 	compare_with("a c", "");
 	CHECK_CALLS(displacements, describe_job);
+}
+
+static void
+describe_retries(struct text *out)
+{
+	const struct job_spec job = options_job_of_command(parsed);
+
+	ADD_WORD(out, "%ds", (int)(job.waiting.retry_ms / 1000));
+}
+
+TEST(a_scheduled_call_tries_for_its_grace_unless_the_user_has_chosen)
+{
+#define DAILY "--schedule=@daily "
+	static const struct call calls[] = {
+		{ .line = "-w1h a c", .result = "0s" },
+		{ .line = DAILY "a c", .result = "300s" },
+		{ .line = DAILY "a c", .terminal = true, .result = "0s" },
+		{ .line = DAILY "--grace=1h a c", .result = "3600s" },
+		{ .line = DAILY "--grace=0 a c", .result = "0s" },
+		{ .line = DAILY "--jitter=1h a c", .result = "300s" },
+		{ .line = DAILY "-n a c", .result = "300s" },
+		{ .line = DAILY "-w0 a c", .result = "300s" },
+		{ .line = DAILY "-w20 a c", .result = "20s" },
+		{ .line = DAILY "-w1h a c", .result = "300s" },
+		{ .line = DAILY "--replace a c", .result = "300s" },
+		{ .line = DAILY "--io-timeout=1 a c", .result = "300s" },
+		{ .line = DAILY "--connect-timeout=5 a c", .result = "0s" },
+		{ .line = DAILY "a c",
+		    .config = "connect-timeout = 5",
+		    .result = "0s" },
+		{ .line = DAILY "-u redis://h?socket_connect_timeout=5 a c",
+		    .result = "0s" },
+		{ .line = DAILY "--if-unreachable=fail a c", .result = "0s" },
+		{ .line = DAILY "--if-unreachable=run a c", .result = "0s" },
+		{ .line = DAILY "a c",
+		    .config = "if-unreachable = fail",
+		    .result = "0s" },
+		{ .line = DAILY "--fallback=redis://other a c",
+		    .result = "0s" },
+		{ .line = DAILY "--rerun a c", .result = "0s" },
+	};
+
+	CHECK_CALLS(calls, describe_retries);
 }
 
 TEST(a_script_outlives_the_call_only_with_a_pid)

@@ -132,6 +132,7 @@ struct options {
 	const struct lock_backend *backend;
 	char reason[256]; /* --reason without its passwords */
 	struct options_lease lease;
+	struct text schedules; /* each --schedule, separated by semicolons */
 	struct schedule schedule;
 	int64_t due_ms;
 	char unfit_fallback[300]; /* why that of a file is ignored */
@@ -145,7 +146,7 @@ struct options {
 	struct options_path *paths;		     /* made absolute */
 	char timeouts[2][32];			     /* of the URL, as text */
 
-	const char *lists[]; /* room for the names, for --with, for --url */
+	const char *lists[]; /* room for the names, --with, --url, --schedule */
 };
 
 /* Each step returns 0, or -1 with o->failure set, mostly by these: */

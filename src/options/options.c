@@ -36,7 +36,7 @@ options_new(const struct options_call *call, size_t more)
 {
 	size_t room = (size_t)call->argc + more + 1;
 	struct options *o =
-	    calloc(1, sizeof(*o) + 3 * room * sizeof(o->lists[0]));
+	    calloc(1, sizeof(*o) + 4 * room * sizeof(o->lists[0]));
 
 	if (o == NULL)
 		return NULL;
@@ -49,6 +49,7 @@ options_new(const struct options_call *call, size_t more)
 	options_values_begin(o->values);
 	o->values[OPTION_WITH].all = o->lists + room;
 	o->values[OPTION_URL].all = o->lists + 2 * room;
+	o->values[OPTION_SCHEDULE].all = o->lists + 3 * room;
 	return o;
 }
 
@@ -178,6 +179,7 @@ options_free(struct options *o)
 	if (o->urls.data != NULL)
 		explicit_bzero(o->urls.data, o->urls.size);
 	text_free(&o->urls);
+	text_free(&o->schedules);
 	options_repeat_free(&o->repeated);
 	options_urls_free(o->servers, o->server_room);
 	free(o->servers);

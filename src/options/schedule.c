@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/message.h"
 #include "base/text/quote.h"
 #include "base/time/deadline.h"
 #include "options/inner.h"
@@ -39,23 +38,53 @@ read_zone(struct zone *zone, struct span *text, struct failure *f)
 	    prefixed || tz == NULL ? "" : " in $TZ");
 }
 
+/* Several --schedule are one value, and have its limit. */
+static int
+join_schedules(struct options *o)
+{
+	struct options_value *v = &o->values[OPTION_SCHEDULE];
+
+	for (int i = 0; i < v->count; i++)
+		text_format(
+		    &o->schedules, "%s%s", i > 0 ? "; " : "", v->all[i]);
+	if (o->schedules.failed)
+		return failure_set(&o->failure, STATUS_OS, "out of memory");
+	v->text = text_string(&o->schedules);
+	return options_value_read(
+	    OPTION_SCHEDULE, "--schedule", v->text, &v->number, &o->failure);
+}
+
+/* The expression of S that has no due time up to MS. */
+static struct span
+find_never_due(struct schedule s, int64_t ms)
+{
+	struct span rest = s.text;
+
+	do {
+		s.text = span_trim(span_until(rest, ";", &rest), SPAN_SPACE);
+		rest = span_from(rest, 1);
+	} while (rest.len > 0 && schedule_latest(&s, ms) != -1);
+	return s.text;
+}
+
 static int
 read_schedule(struct options *o)
 {
 	struct span text = span_of(o->values[OPTION_SCHEDULE].text);
+	int64_t now_ms = deadline_wall_us() / 1000 + SCHEDULE_TOLERANCE_MS;
 	struct failure f;
 
 	if (read_zone(&o->schedule.zone, &text, &f) == -1 ||
 	    schedule_parse(&o->schedule, text, &f) == -1)
 		return options_refuse(o, "--schedule: %s", f.text);
-	o->due_ms = schedule_latest(
-	    &o->schedule, deadline_wall_us() / 1000 + SCHEDULE_TOLERANCE_MS);
+	o->due_ms = schedule_latest(&o->schedule, now_ms);
 	if (o->due_ms != -1)
 		return 0;
+	text = find_never_due(o->schedule, now_ms);
 	return options_refuse(o,
-	    "--schedule: %s'%.60s' is never due: none of its months has that "
-	    "day, or this host's clock is not set",
-	    span_has(text, ';') ? "a part of " : "", o->schedule.text.at);
+	    "--schedule: '%.*s' is never due: none of its months has that day, "
+	    "or this host's clock is not set",
+	    text.len < 60 ? (int)text.len : 60, text.at);
 }
 
 int
@@ -113,12 +142,7 @@ options_schedule_read(struct options *o)
 {
 	if (!options_given(o, OPTION_SCHEDULE))
 		return check_unscheduled(o);
-	if (options_schedule_check(o) == -1 || read_schedule(o) == -1)
+	if (options_schedule_check(o) == -1 || join_schedules(o) == -1)
 		return -1;
-	if (o->values[OPTION_SCHEDULE].count > 1)
-		message_say(MESSAGE_HAZARD, NULL,
-		    "only the last --schedule, '%.60s', is used: for several, "
-		    "write --schedule 'FIRST; SECOND'",
-		    options_text(o, OPTION_SCHEDULE));
-	return 0;
+	return read_schedule(o);
 }

@@ -368,15 +368,6 @@ follow_kept() {
 	assert_ran
 }
 
-@test "one --schedule with a semicolon has the due times of both" {
-	try --schedule '0 0 1 1 *' --schedule '0 0 1 7 *' --grace 200d "$lock" true
-	suggested "for several, write (.*)"
-	ADVICE=${ADVICE/FIRST/0 0 1 1 *}
-	paste_line "netflock ${ADVICE/SECOND/0 0 1 7 *} --grace 200d $lock.both true"
-	assert_silent
-	assert_equal "$(netflock status --json "$lock.both" | jq -r '.. | .schedule? | strings')" '0 0 1 1 *; 0 0 1 7 *'
-}
-
 @test "with --keep-output, history shows the output" {
 	netflock "$lock" true
 	try history --output "$lock"

@@ -445,11 +445,17 @@ teardown() {
 	assert_equal "$(job .health)" overdue
 }
 
-@test "a repeated --schedule uses the last, and warns" {
-	fire @daily --schedule '0/5 * * * ?'
-	assert_status 0
-	assert_said_only schedule-repeated 'schedule=0/5 * * * ?'
-	assert_starts '2026-03-02 03:15'
+@test "a second --schedule adds its times, and is the same job as one with a semicolon" {
+	for time in '02 03:00' '02 08:30' '03 03:00'; do
+		at "2026-03-$time"
+		fire 'TZ=Asia/Tokyo 0 12 * * *' --schedule '30 17 * * *'
+		assert_status 0
+		assert_silent
+		assert_equal "$(job '.zone, .schedule')" 'Asia/Tokyo 0 12 * * *; 30 17 * * *'
+		fire 'TZ=Asia/Tokyo 0 12 * * *; 30 17 * * *'
+		assert_skipped claimed
+	done
+	assert_starts '2026-03-02 03:00' '2026-03-02 08:30' '2026-03-03 03:00'
 }
 
 @test "a second program under the same name is warned, whether the first has ended or still runs" {
@@ -504,7 +510,12 @@ teardown() {
 	refused 'several lines' --schedule $'0 0\n* * *'
 	refused "'@reboot' names no due time" --schedule @reboot
 	refused "did you mean '@daily'" --schedule daily
-	refused 'a part of .* is never due' --schedule '@daily; 0 0 30 feb *'
+	refused "'0 0 30 feb .' is never due" --schedule '@daily; 0 0 30 feb *'
+	refused "invalid minute '60'" --schedule '60 * * * *' --schedule @daily
+	refused 'no schedule follows' --schedule @daily --schedule ' '
+	refused 'give the time zone once' --schedule @daily --schedule 'TZ=UTC @hourly'
+	refused 'give the time zone once' --schedule 'TZ=UTC @daily' --schedule 'CRON_TZ=Asia/Tokyo @hourly'
+	refused 'too long: 1001 bytes, at most 1000' --schedule "$(printf %993s @daily)" --schedule @daily
 	refused 'give the time zone once' --schedule '@daily; CRON_TZ=UTC @hourly'
 	refused 'never due' --schedule '0 0 30 feb *'
 	refused "unknown time zone 'Europe/Berlim'" --schedule 'CRON_TZ=Europe/Berlim @daily'

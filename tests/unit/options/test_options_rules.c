@@ -550,15 +550,16 @@ static const struct call schedule_rules[] = {
 	    .said = "--report describes one run: give it in the "
 		    "comment '# netflock:' of a job" },
 	{ .line = "--crontab=f --report=r --rerun a/b" },
-	{ .line = "-q --schedule=@daily --schedule=@hourly a c",
-	    .said = "only the last --schedule, '@hourly', is used: for "
-		    "several, write --schedule 'FIRST; SECOND'" },
+	{ .line = "--schedule=@daily --schedule=@hourly a c" },
+	{ .line = "--schedule '0 0 31 4 *' --schedule=@daily a c",
+	    .status = 64,
+	    .said = "--schedule: '0 0 31 4 *'" NEVER_DUE },
 	{ .line = "--schedule '0 0 30 2 *' a c",
 	    .status = 64,
 	    .said = "--schedule: '0 0 30 2 *'" NEVER_DUE },
 	{ .line = "--schedule '@daily;0 0 30 2 *' a c",
 	    .status = 64,
-	    .said = "--schedule: a part of '@daily;0 0 30 2 *'" NEVER_DUE },
+	    .said = "--schedule: '0 0 30 2 *'" NEVER_DUE },
 };
 
 TEST(the_options_of_a_schedule_or_a_crontab_need_one)

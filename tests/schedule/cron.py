@@ -47,7 +47,7 @@ class Scenario:
 
     @property
     def jobs(self):
-        jobs = [Job(f"job{number}", text, ("--schedule", text)) for number, text in enumerate(self.dues)]
+        jobs = [Job(f"job{number}", text, ("-E", "0", "--schedule", text)) for number, text in enumerate(self.dues)]
         if self.control:
             jobs.append(Job("control", self.control.schedule, ("-n", "-E", "0", "--min-hold", self.control.min_hold)))
         return jobs

@@ -55,7 +55,8 @@ groups:
 
       # Only scheduled jobs have netflock_failed. Others count from their second run, so that a lock that somebody
       # used once by hand raises no alert. The status is -1 if the holder vanished, and 0 if none is known.
-      # netflock_failed is also 1 if more than 60 runs have piled up, and none has ended since the oldest began.
+      # netflock_failed is also 1 if more than 60 runs have piled up, and none has ended since the oldest began,
+      # and for a broken job, such as one whose hosts use different time zones.
       #
       # A daemon never ends with a success, so an unscheduled job is taken to be healthy while it runs again. That
       # run must first last two hours if the alert is already firing, or if the job has failed three times in 12 hours.
@@ -86,7 +87,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The last run of {{ $labels.lock }} failed{{ if $value }} with status {{ $value }}{{ else }}, or its runs have piled up{{ end }}"
+          summary: "The last run of {{ $labels.lock }} failed{{ if $value }} with status {{ $value }}{{ else }}, its runs have piled up, or the job is broken{{ end }}"
 
       # The hosts of a crontab differ in their zones or files, or a job's line is invalid.
       - alert: NetflockCrontabBroken

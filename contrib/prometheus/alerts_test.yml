@@ -93,7 +93,7 @@ tests:
           - exp_labels: {lock: first, severity: warning}
             exp_annotations: {summary: The last run of first failed with status 3}
           - exp_labels: {lock: unreadable, severity: warning}
-            exp_annotations: {summary: 'The last run of unreadable failed, or its runs have piled up'}
+            exp_annotations: {summary: 'The last run of unreadable failed, its runs have piled up, or the job is broken'}
       - {alertname: NetflockJobFailing, eval_time: 35m, exp_alerts: []}
 
   - name: another job is failing from 15 minutes after a failure until its next success, unless it ran only once
@@ -277,5 +277,5 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {lock: hung, severity: warning}
-            exp_annotations: {summary: 'The last run of hung failed, or its runs have piled up'}
+            exp_annotations: {summary: 'The last run of hung failed, its runs have piled up, or the job is broken'}
       - {alertname: NetflockJobFailing, eval_time: 25m, exp_alerts: []}

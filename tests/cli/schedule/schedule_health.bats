@@ -89,7 +89,7 @@ assert_health() {
 	release_holder
 }
 
-@test "a failed attempt is listed until a later run succeeds, also one by hand" {
+@test "a failed attempt is listed until a later attempt succeeds" {
 	netflock "$lock" true
 	EXIT=3 fire "$NIGHTLY"
 	fire "$NIGHTLY"
@@ -101,15 +101,13 @@ assert_health() {
 	assert_health failed
 	release_holder "$HOLDER" 4
 	assert_health failed
-	netflock "$lock" true
-	assert_health ok
-	run netflock "$lock" false
+	fire "$NIGHTLY" --attempts 3
 	assert_health ok
 }
 
-@test "a repair by hand lasts for the whole period" {
+@test "a repair by a rerun lasts for the whole period" {
 	EXIT=1 fire @yearly
-	netflock "$lock" true
+	fire @yearly --rerun
 	at '2026-12-31 23:00'
 	assert_health ok
 }

@@ -95,22 +95,7 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 	assert_health ok
 }
 
-@test "a reader does not clear a writer's failure, nor undo its repair, whatever the history keeps" {
-	local keep reader
-	for keep in 0 2 20; do
-		$R FLUSHALL
-		EXIT=3 fire "$NIGHTLY" --keep-history $keep
-		for reader in -s '--slots 2' -s; do netflock $reader "$lock" true; done
-		assert_verdict failed
-		assert_job 'failure 3 0 1 0'
-		netflock "$lock" true
-		for reader in true true false; do try -s "$lock" $reader; done
-		assert_health ok
-	done
-	assert_equal "$(netflock history --json "$lock" | jq length)" 8
-}
-
-@test "nor does a reader that waited for the writer, and renews its lease" {
+@test "a reader that waited for the job, and renews its lease, does not clear the job's failure" {
 	hold "$lock" --schedule "$NIGHTLY"
 	background "$NETFLOCK" -s "$lock" -c '"$NETFLOCK" renew -t 1h "$NETFLOCK_NAME" "$NETFLOCK_TOKEN"'
 	wait_for_waiters 1
@@ -119,19 +104,6 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 	finish "$reader"
 	assert_status 0
 	assert_health failed
-}
-
-@test "a job that shares its lock is repaired by its own command line without --schedule" {
-	EXIT=3 fire "$NIGHTLY" --slots 2
-	netflock -s "$lock" true
-	assert_health failed
-	netflock --slots 2 "$lock" true
-	assert_health ok
-	at '2026-03-03 03:15'
-	EXIT=3 fire "$NIGHTLY" -s
-	assert_health failed
-	netflock -s "$lock" true
-	assert_health ok
 }
 
 @test "a shared run counts for a job that has no schedule" {
@@ -161,7 +133,7 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 	done
 }
 
-@test "an earlier attempt that fails after a later one has succeeded is repaired by a run by hand" {
+@test "an earlier attempt that fails after a later one has succeeded is repaired by a rerun" {
 	local first
 	attempt 15 --slots 2
 	first=$HOLDER
@@ -170,8 +142,8 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 	release_holder "$first" 4
 	assert_health failed
 	netflock --slots 2 "$lock" true
-	assert_health ok
-	try --slots 2 "$lock" false
+	assert_health failed
+	fire '* * * * *' --grace 1d --slots 2 --rerun
 	assert_health ok
 }
 

@@ -76,7 +76,7 @@ def _(w):
     w.do('MSET', job + 'summary', 'S', job + 'pause', 'P', job + 'output', 'O', job + 'failure-output', 'E')
     equal(inspect(w, 0, 2, '', '', 1)[7:13], [['0', '1'], 1, 'S', '', ['f1', 'f2', 'E', 'O'], ''])
     w.do('SET', job + 'schedule', 'C')
-    equal([inspect(w, 0, runs)[7:] for runs in (0, -1)], [[[], 1, '', '', [], ''], [[], 1, 'S', 'C', [], 'P']])
+    equal([inspect(w, 0, runs)[7:13] for runs in (0, -1)], [[[], 1, '', '', [], ''], [[], 1, 'S', 'C', [], 'P']])
     reply = inspect(w, 0, 1)
     equal([len(reply[7]), reply[11]], [1000, ['f1']])
 

@@ -116,7 +116,6 @@ apply_schedule(struct job_spec *spec, const struct options *o)
 {
 	struct job_waiting *waiting = &spec->waiting;
 
-	spec->policy.reports_late = true;
 	if (!options_given(o, OPTION_WAIT) && !waiting->replace)
 		waiting->nonblock = true;
 	if (!options_given(o, OPTION_GRACE))
@@ -160,6 +159,7 @@ options_job_of_command(const struct options *o)
 	if (spec.lock.schedule != NULL) {
 		apply_schedule(&spec, o);
 		spec.waiting.retry_ms = retry_ms_of(&spec, o);
+		spec.policy.reports_late = spec.waiting.retry_ms > 0;
 	}
 	return spec;
 }

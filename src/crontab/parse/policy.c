@@ -26,7 +26,7 @@ apply_cron(struct job_spec *spec, struct policy_facts facts)
 struct job_spec
 policy_apply(struct job_spec spec, struct policy_facts facts)
 {
-	spec.policy.foreground = true;
+	spec.policy.foreground = spec.policy.reports_late = true;
 	spec.program.retries_fork = true;
 	spec.waiting.skip_succeeds = true;
 	/* The pass has slept, stored the schedule and opened the input. */

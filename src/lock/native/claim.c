@@ -70,7 +70,7 @@ claim_argument(char dst[static CLAIM_ARGUMENT], const struct lock_request *want)
 		return;
 	call.schedule = want->keeps_definition ? NULL : want->schedule;
 	call.attempts = want->rerun ? 0 : want->attempts;
-	if (call.schedule != NULL && !want->rerun)
+	if (call.schedule != NULL)
 		call.expected_ms =
 		    schedule_next(call.schedule, want->due_ms) + want->grace_ms;
 	call.host = want->owner->host;

@@ -534,7 +534,7 @@ pass_at() { at "$@" && as_cron "$(here "$(readme_example crontab)")"; }
 	local text
 	text=$(readme_example health)
 	use_shop "$(readme_example crontab-file | sed "s|/srv/shared|$STUBS|")"
-	stub reindex 'exit 1'
+	stub reindex 'exit 0'
 	pass_at 1 3 15
 	stub dump 'exit 3'
 	pass_at 2 3 15

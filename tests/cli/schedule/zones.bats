@@ -53,6 +53,20 @@ setup() {
 	assert_equal "$($R KEYS '*#zones')" ''
 }
 
+@test "a rerun in the new zone ends the alarm, whichever host has changed" {
+	local row
+	for row in 'a UTC b' "b $BERLIN a"; do
+		read -r changed zone other <<<"$row"
+		$R FLUSHALL
+		call '03 02:15' a $BERLIN ok
+		call '03 03:15' b UTC broken
+		call '03 12:00' laptop Asia/Tokyo broken --rerun
+		call '03 12:00' "$other" "$zone" broken --rerun
+		call '03 12:00' "$changed" "$zone" ok --rerun
+		assert_equal "$(job .zone)" "$zone"
+	done
+}
+
 @test "a host that is gone counts until it has missed a call" {
 	call '03 02:15' a $BERLIN ok
 	call '03 03:15' b UTC broken

@@ -223,7 +223,7 @@ static const struct {
 	{ { .limit = 2, SCHEDULED }, { .operation = LOCK_RENEW },
 	    RENEW("7 2 '' '' '' " CLAIM) },
 	{ { SCHEDULED, .rerun = true }, { .operation = LOCK_RENEW },
-	    RENEW("7 - '' '' '' 60000 0 5 UTC0 UTC @daily\nweb1\n") },
+	    RENEW("7 - '' '' '' 60000/86400005 0 5 UTC0 UTC @daily\nweb1\n") },
 	{ { SCHEDULED, .keeps_definition = true }, { .operation = LOCK_RENEW },
 	    RENEW("7 - '' '' '' 60000 2 \nweb1\n") },
 	{ .call = { LOCK_LEAVE, .skip = "timeout" },

@@ -4,7 +4,8 @@
 --   due, attempts   the due time, and how many attempts it may have
 --   expected_by     when the host should have called for the next due time, or nil
 --   rerun           one more attempt is wanted, even if the due time is claimed
---   definition      as in schedules.lua
+--   definition      as in schedules.lua; the stored one if the call keeps that
+--   sent            the definition in the argument
 --   host, programs  the client's host and, if it sends them, the programs of its command
 --   job             the stored schedule of KEYS[1]
 
@@ -18,15 +19,17 @@ local function decode(text)
   local due, expected_by, attempts, rule, newline, host, rest =
     text:match('^(%d+)/?(%d*) (%d+) ([^\n]*)(\n?)([^\n]*)(.*)$')
   if not due or #text > 2048 then return nil end
+  local definition = {rule = rule, host = newline ~= '' and host}
   return {due = due + 0, expected_by = tonumber(expected_by), attempts = attempts + 0, rerun = attempts == '0',
-    definition = {rule = rule, host = newline ~= '' and host}, host = host, programs = rest ~= '' and rest:sub(2)}
+    definition = definition, sent = definition, host = host, programs = rest ~= '' and rest:sub(2)}
 end
 
--- Whether JOB has a definition, and its time zone is not that of CALL.
+-- Whether another host has defined JOB, with another time zone than CALL.
 local function changes_zone(call, job)
-  if job.definition.rule == '' or job.definition.rule == call.definition.rule then return false end
+  local stored = job.definition
+  if stored.rule == '' or stored.rule == call.definition.rule or stored.host == call.host then return false end
   local rules = require('schedule/rules')
-  return rules.decode(job.definition.rule).zone ~= rules.decode(call.definition.rule).zone
+  return rules.decode(stored.rule).zone ~= rules.decode(call.definition.rule).zone
 end
 
 -- The call, or nil and the reply that refuses the request.

@@ -49,7 +49,7 @@ local function acquired(call, request, reply)
     local zones = redis.pcall('GET', job.key .. jobs.ZONES)
     if zones or redefines then require('schedule/zones')(call, type(zones) == 'string' and zones or '') end
     -- The definition names a host that still calls (rules.md: one time zone).
-    if claims and not redefines then job.definition.host = call.host end
+    if claims and not redefines and not call.rerun then job.definition.host = call.host end
   end
   if call.programs then reply[#reply + 1] = own_programs(call) or '' end
   reply[#reply + 1] = redefines and schedules.encode_definition(job.definition) or ''

@@ -41,11 +41,12 @@ end
 
 -- Note the zone of CALL.  TEXT is the stored key, or empty.
 return function(call, text)
-  local own, previous = entry_of(call.definition, call.expected_by), entry_of(call.job.definition, call.expected_by)
+  local own, previous = entry_of(call.sent, call.expected_by), entry_of(call.job.definition, call.expected_by)
   if not own or own.till <= now then return end
   local entries = decode(text, own.rule)
+  if call.rerun and not entries[own.host] then return end
   -- Nothing is stored while the hosts agree, and a host with 1.6.0 stores only its definition.
-  if previous and previous.rule ~= own.rule then
+  if previous and previous.rule ~= own.rule and not call.rerun then
     local known = entries[previous.host]
     previous.till = math.max(previous.till, known and known.till or 0)
     entries[previous.host] = previous

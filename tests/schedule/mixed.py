@@ -5,8 +5,9 @@
 
 usage: mixed.py [--long] [--verbose] [FLEET]... [SEED]...     (as root, or through tests/run)
 
+The operator uses each version of the fleet, also for unrelated commands and for checks.
 FLEET is a key of FLEETS, and the default is all of them.
-Without --long, which no tier uses, each fleet has only one day.
+Without --long, which no tier uses, a large fleet has only one day.
 """
 
 import dataclasses
@@ -20,7 +21,8 @@ sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from hosts import CRONTAB, NETFLOCK, RELEASED  # noqa: E402
 from model import DAY, MINUTE  # noqa: E402
-from month import DEFAULT_SEED, Month, spans  # noqa: E402
+from month import DEFAULT_SEED, Month, check_situations, spans  # noqa: E402
+from oracle import OLD_SITUATIONS, SITUATIONS  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
 CURRENT, OLD = "this build", "1.6.0"
@@ -32,10 +34,11 @@ class Fleet:
     size: int
     versions: tuple
     own_variable: bool = False
+    days: int = 1  # without --long
 
 
 FLEETS = {
-    "small-mixed": Fleet(3, (CURRENT, OLD)),
+    "small-mixed": Fleet(3, (CURRENT, OLD), days=10),
     "large": Fleet(14, (CURRENT,)),
     "large-variable": Fleet(14, (CURRENT,), own_variable=True),
     "large-mixed": Fleet(14, (CURRENT, OLD)),
@@ -55,8 +58,8 @@ class MixedMonth(Month):
         if fleet.versions != (CURRENT,):
             self.hang_chance = 0  # a change of version kills the host's runs
 
-    def operator_program(self):
-        return PROGRAMS[self.rng.choice(self.fleet.versions)]
+    def programs(self):
+        return [PROGRAMS[version] for version in self.fleet.versions]
 
     def install(self, host, release):
         self.hosts[host].write(CRONTAB, f"NODE={host}\n" * self.fleet.own_variable + self.crontab(release))
@@ -102,11 +105,13 @@ def main(words):
     _, zone, begin, end = spans(long)[0]
     for seed, name in itertools.product(seeds or [DEFAULT_SEED], names or FLEETS):
         began, fleet = time.monotonic(), FLEETS[name]
-        with MixedMonth(fleet, (zone, begin, end if long else begin + DAY), f"{seed} {name}") as month:
+        with MixedMonth(fleet, (zone, begin, end if long else begin + fleet.days * DAY), f"{seed} {name}") as month:
             faults = month.play()
         tap.check(not faults, f"{name}, seed {seed}: the work is done once, or somebody is told", faults)
         tap.note(f"{month.oracle.summary()}; {dict(month.incidents)}; starts on {' '.join(sorted(month.starters))}; "
                  f"{time.monotonic() - began:.1f} s")
+        if OLD in fleet.versions and (long or fleet.days > 1):  # one day is too short to have them all
+            check_situations(tap, month.oracle.situations(), SITUATIONS | OLD_SITUATIONS)
     return tap.finish()
 
 

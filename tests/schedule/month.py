@@ -7,7 +7,7 @@ usage: month.py [--long] [--verbose] [SEED]...     (as root, or through tests/ru
 
 Deployments rewrite all lines, and some are rolled back.  There are pauses, deaths, long and short outages, broken
 hosts, a supplier that is down for every host, hanging jobs, and 30 s of skew.  Hosts switch to and from --as-cron.
-They make passes only around due times.
+They make passes only around due times.  An operator reruns jobs, and runs unrelated commands under their locks.
 Without --long, only the days of two clock changes are simulated.  --verbose prints what happens to standard error.
 """
 
@@ -28,9 +28,11 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from hosts import CRON_VARIABLES, CRONTAB, FILES, NETFLOCK, Cron, Host, Loop, Simulation, wait_for  # noqa: E402
+from hosts import CRON_VARIABLES, CRONTAB, FILES, NETFLOCK, RELEASED  # noqa: E402
+from hosts import Cron, Host, Loop, Simulation, wait_for  # noqa: E402
 from model import DAY, HOUR, MINUTE, Entry, clock_changes, due_times, main_loop, utc  # noqa: E402
-from oracle import GRACE, SKEW, Check, Oracle, Start, overlaps  # noqa: E402
+from oracle import FALSE_REPAIR, GRACE, LAG, PLAIN_FAILURE, SITUATIONS, SKEW  # noqa: E402
+from oracle import Check, Metrics, Oracle, Run, overlaps  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
 JOBS = {"poll": "0-8/2 12,18 * * *", "import": "1 12,18 * * *", "report": "3,7 12,18 * * *",
@@ -39,10 +41,10 @@ JOBS = {"poll": "0-8/2 12,18 * * *", "import": "1 12,18 * * *", "report": "3,7 1
 NAMED = ("report", "orders")
 FAIL, HANG = "exit 3\n", 'echo >>"$SLEEPSHIM_HANGING"; exec flock -s /run/gate true\n'  # how a job may end
 CRONTAB_NAMES = ("shop", "shop/*")
-DEFAULT_SEED = "9"  # even its short run has each kind of incident
+DEFAULT_SEED = "1"  # even its short run has each kind of incident, and each situation
 SKEWS = ((0, 0, 0), (0, 1, 3), (0, 0, SKEW), (-SKEW, 0, 0), (-SKEW // 2, 0, SKEW // 2))
-# The server's clock runs on during a step, so checks and pauses keep away from each other and from the minute's end.
-CHECK_SECOND, PAUSE_SECOND = 35, 10
+# The server's clock runs on during a step, so an operator's actions keep apart, and away from the minute's end.
+CHECK_SECOND, BY_HAND_SECOND, PAUSE_SECOND = 35, 22, 10
 LAST_ATTEMPT_SECOND = 53
 TAKEOVER_LEAD = 3  # of a clock; with the 2 s by which passes differ, that outlasts the active host's head start
 OUTAGE_MESSAGE = re.compile("cannot connect|connection|no reply|answers again|exit pass .*: 69$")
@@ -51,6 +53,8 @@ FAILURE_MESSAGE = re.compile("with status 3|exit pass .*: 1$")
 OVERRUN_MESSAGE = re.compile("skipped the run of .* still running")
 PILE_MESSAGE = re.compile("piled up.*-T")
 LOSS_MESSAGE = re.compile("not checked or started|failed with status|skipped the run of")
+OTHER_VERSION_MESSAGE = "has no valid job of this name"
+SAMPLE = re.compile(r'^netflock_(\w+)\{lock="([^"]+)"(?:,result="(\w+)")?.*\} (\S+)$', re.MULTILINE)
 
 
 class Passes(Cron):
@@ -81,6 +85,15 @@ def job_of(name):
     return next((job for job in JOBS if job in name), name)
 
 
+def parse_metrics(text):
+    """Return the Metrics of each scheduled job."""
+    locks = collections.defaultdict(dict)
+    for metric, lock, result, value in SAMPLE.findall(text):
+        locks[lock][result or metric] = float(value)
+    return {job_of(lock): Metrics(*map(values.get, ("failed", "success", "failure", "last_success_timestamp_seconds")))
+            for lock, values in locks.items() if "schedule_info" in values}
+
+
 def windows(dues):
     """Return the periods from just before a due time until its alarm must have come."""
     found = []
@@ -98,12 +111,14 @@ class Month(Simulation):
     names = "abc"  # of the hosts
     jobs, skews = JOBS, SKEWS
     hang_chance = 0.15  # for each window
+    program = NETFLOCK  # that is judged; any other is old
 
     def __init__(self, zone, begin, end, seed, switches=False):
         super().__init__(zone, begin, end)
         looks = list(main_loop(zone, begin, end))
         self.oracle = Oracle({job: due_times(Entry(times), looks) for job, times in self.jobs.items()}, self.names)
         self.rng, self.now, self.agenda = random.Random(seed), begin, []
+        self.seed = seed
         self.release, self.releases = 0, itertools.count(1)
         self.last_starter = self.names[0]
         self.switches = switches  # each restart adds or removes --as-cron
@@ -114,7 +129,7 @@ class Month(Simulation):
         self.server = self.start_server()
         self.settings.update(SLEEPSHIM_RETRIES="1", SLEEPSHIM_HANGING="1")
         kinds = [Passes, Loop, *(self.rng.choice((Passes, Loop)) for _ in self.names[2:])]
-        self.hosts = {name: self.add(kind, Host(name)) for name, kind in zip(self.names, kinds)}
+        self.hosts = {name: self.add(kind, Host(name, program=self.program)) for name, kind in zip(self.names, kinds)}
         for host in self.names:
             self.install(host, self.release)
             self.set_endings(host, {})
@@ -132,11 +147,16 @@ class Month(Simulation):
         if "--verbose" in sys.argv:
             print(utc(self.now), *words, file=sys.stderr)
 
-    def operator_program(self):
-        return NETFLOCK
+    def programs(self):
+        """Those that an operator uses."""
+        return [self.program]
+
+    def draws_for(self, subject):
+        """What the operator does depends on races between hosts, which must not change any later draw."""
+        return random.Random(f"{self.seed} {self.now} {subject}")
 
     def netflock(self, *words, program=None):
-        return subprocess.run([program or self.operator_program(), *words], text=True, capture_output=True,
+        return subprocess.run([program or self.program, *words], text=True, capture_output=True,
                               env={**self.settings, "NETFLOCK_CONFIG": os.devnull})
 
     def install(self, host, release):
@@ -181,23 +201,71 @@ class Month(Simulation):
         self.server.call("SAVE")
         self.server.kill()
 
-    def operate(self, target, *options):
-        """TARGET is the crontab, or one of JOBS, whose current name an operator looks up."""
-        if target in JOBS:
-            watched = (lock["name"] for lock in self.locks() if lock.get("schedule"))
-            target = next(name for name in watched if job_of(name) == target)
-        result = self.netflock(*options, target)
-        if result.returncode != 0:
+    def name_of(self, job):
+        """The name that is watched now."""
+        return next(lock["name"] for lock in self.locks() if lock.get("schedule") and job_of(lock["name"]) == job)
+
+    def expect_status(self, result, status):
+        if result.returncode != status:
             self.unexplained.append(f"failed command: {result} at {utc(self.now)}")
+
+    def operate(self, target, *options):
+        """TARGET is the crontab, or one of JOBS."""
+        name = self.name_of(target) if target in JOBS else target
+        self.expect_status(self.netflock(*options, name, program=self.draws_for(target).choice(self.programs())), 0)
+
+    def run_unrelated(self, job, program, status, shared):
+        result = self.netflock("-n", *["-s"] * shared, self.name_of(job), "sh", "-c", f"exit {status}", program=program)
+        record = self.oracle.jobs[job]
+        if any(start.end == math.inf and not (shared and start.plain) for start in record.starts):
+            self.expect_status(result, os.EX_TEMPFAIL)
+        else:
+            self.expect_status(result, status)
+            record.by_hand.append(Run(self.now, status=status, own=False, shared=shared, old=program != self.program,
+                                      end=self.now))
+
+    def rerun(self, job, host, fails):
+        """The oracle does not know that a rerun can claim a due time, so the latest one must have started."""
+        machine, record, endings = self.hosts[host], self.oracle.jobs[job], self.endings[host]
+        due = max((due for due in record.dues if due <= self.now + machine.host.skew), default=0)
+        if HANG in endings.values() or not any(start.due == due for start in record.starts):
+            return
+        self.set_endings(host, {job: FAIL} if fails else {})
+        result = machine.rerun(self.name_of(job), self.now)
+        if OTHER_VERSION_MESSAGE not in result.stderr:
+            (event,) = machine.new_events()
+            record.by_hand.append(self.run_of(event, due=0))
+            self.expect_status(result, record.by_hand[-1].status)
+        self.set_endings(host, endings)
+
+    def act_by_hand(self):
+        """A job that has failed gets more attention."""
+        if overlaps(self.outages, self.now, self.now):
+            return
+        for job, record in self.oracle.jobs.items():
+            rng = self.draws_for(job)
+            if rng.random() >= (0.4 if record.latest(self.now)[1].status else 0.08):
+                continue
+            if rng.random() < 0.35:
+                action, arguments = self.rerun, (rng.choice(self.names), rng.random() < 0.4)
+            else:
+                action = self.run_unrelated
+                arguments = (rng.choice(self.programs()), rng.choice((0, 4)), rng.random() < 0.4)
+            self.log(action.__name__, job, *arguments)
+            action(job, *arguments)
 
     def check(self):
         if overlaps(self.outages, self.now, self.now):
             return
-        result = self.netflock("status", "--check", "--json", self.rng.choice(CRONTAB_NAMES))
-        unhealthy = {job["name"]: job["health"] for job in json.loads(result.stdout)
-                     if job.get("health") not in (None, "ok", "paused")}
-        self.log("status", result.returncode, unhealthy)
-        self.oracle.checks.append(Check(self.now, result.returncode, sorted(map(job_of, unhealthy))))
+        name = self.rng.choice(CRONTAB_NAMES)
+        for program in self.programs():
+            result = self.netflock("status", "--check", "--json", name, program=program)
+            unhealthy = {job["name"]: job["health"] for job in json.loads(result.stdout)
+                         if job.get("health") not in (None, "ok", "paused")}
+            metrics = parse_metrics(self.netflock("status", "--prometheus", name, program=program).stdout)
+            self.log(program, "status", result.returncode, unhealthy, metrics)
+            self.oracle.checks.append(Check(self.now, result.returncode, sorted(map(job_of, unhealthy)), metrics,
+                                            old=program != self.program))
 
     def plan(self, when, action, *arguments):
         self.agenda.append((when, action, arguments))
@@ -326,17 +394,27 @@ class Month(Simulation):
             return failing
         return FAILURE_MESSAGE.search(text) and not all(self.is_plain(job, complaint.host) for job in failing)
 
-    def record_start(self, event):
+    def run_of(self, event, due):
         machine, ending = self.hosts[event.host], self.endings[event.host].get(event.job)
-        start = Start(self.now, event.value, event.host, status=3 if ending == FAIL else 0,
-                      plain=self.is_plain(event.job, event.host), end=math.inf if ending == HANG else self.now,
-                      quiet=isinstance(machine, Passes) and not machine.host.as_cron,
-                      minute=event.clock // MINUTE)
-        if start.status and start.plain:
-            table = self.netflock("status", "shop", program=NETFLOCK).stdout
-            start.shown = bool(re.search(rf"^shop/\S*{event.job}.* exit 3 +{event.host} ", table, re.MULTILINE))
+        return Run(self.now, due, event.host, status=3 if ending == FAIL else 0,
+                   plain=self.is_plain(event.job, event.host), old=machine.host.program != self.program,
+                   quiet=isinstance(machine, Passes) and not machine.host.as_cron,
+                   end=math.inf if ending == HANG else self.now, minute=event.clock // MINUTE)
+
+    def is_shown(self, job, start):
+        """No message reports the status of a plain line, and its next run may come before the next check."""
+        if start.old:
+            table = self.netflock("status", "shop").stdout
+            return bool(re.search(rf"^shop/\S*{job}.* exit 3 +{start.host} ", table, re.MULTILINE))
+        failures = self.netflock("history", "--failed", "--json", "--since", f"{LAG}s", "shop/*")
+        return any((job_of(run["name"]), run["status"]) == (job, 3) for run in json.loads(failures.stdout))
+
+    def record_start(self, event):
+        start = self.run_of(event, due=event.value)
+        if start.status and start.plain and not self.is_shown(event.job, start):
+            self.unexplained.append(f"hidden status: {event}")
         self.oracle.jobs[event.job].starts.append(start)
-        self.incidents["start with --as-cron"] += machine.host.as_cron
+        self.incidents["start with --as-cron"] += self.hosts[event.host].host.as_cron
         self.last_starter = event.host
 
     def record_complaint(self, event):
@@ -386,8 +464,9 @@ class Month(Simulation):
             self.note_slow_clocks(range(self.now, window.stop + MINUTE + SKEW))
             self.agenda = []
             self.plan_incidents(window)
-            for when in window[CHECK_SECOND::MINUTE]:
-                self.plan(when, self.check)
+            for minute in window[::MINUTE]:
+                self.plan(minute + BY_HAND_SECOND, self.act_by_hand)
+                self.plan(minute + CHECK_SECOND, self.check)
             for when, action, arguments in sorted(self.agenda, key=lambda entry: entry[0]):
                 self.run(when)
                 self.now = when
@@ -402,7 +481,10 @@ class Control(Month):
     """Things happen that the oracle does not learn of, so it must find each kind of fault."""
 
     KINDS = {"repeated start", "missing start", "unwanted start", "missing alarm", "false alarm", "silent loss",
-             "silent failure", "false warning"}
+             "silent failure", "false warning", "wrong metrics"}
+
+    def act_by_hand(self):
+        pass
 
     def plan_incidents(self, window):
         self.kill("a")
@@ -416,6 +498,13 @@ class Control(Month):
             machine.write("etc/remind", "")
 
 
+class ReleasedMonth(Month):
+    """The oracle judges 1.6.0 as it does this build, so it must miss an alarm for each of REASONS alone."""
+
+    REASONS = (PLAIN_FAILURE, FALSE_REPAIR)
+    program = RELEASED
+
+
 def spans(long):
     """Return a name, a zone, and the first and last time for each simulation."""
     if long:
@@ -425,19 +514,42 @@ def spans(long):
             for season, change in zip(("spring", "autumn"), clock_changes("Europe/Berlin", 2024))]
 
 
-def main(words):
-    tap, seeds = Tap(limit=20), [word for word in words if not word.startswith("--")] or [DEFAULT_SEED]
-    for seed, (name, zone, begin, end) in itertools.product(seeds, spans("--long" in words)):
-        began = time.monotonic()
-        # That day has the short run's failures, for which --as-cron would raise no alarm.
-        with Month(zone, begin, end, f"{seed} {begin}", switches="spring" not in name) as month:
-            faults = month.play()
-        tap.check(not faults, f"{name}, seed {seed}: the work is done once, or somebody is told", faults)
-        tap.note(f"{month.oracle.summary()}; {dict(month.incidents)}; {time.monotonic() - began:.1f} s")
-    noon = end - end % DAY + 12 * HOUR
+def new_month(kind, span, seed):
+    name, zone, begin, end = span
+    return kind(zone, begin, end, f"{seed} {begin}", switches="spring" not in name)
+
+
+def check_situations(tap, seen, wanted):
+    tap.check(wanted <= set(seen), "the check has met each situation", sorted(wanted - set(seen)))
+
+
+def check_controls(tap):
+    autumn = spans(long=False)[-1]
+    noon = autumn[-1] // DAY * DAY + 12 * HOUR
     with Control("UTC", noon - HOUR, noon + HOUR, seed=0) as control:
         unreported = Control.KINDS - {fault.split(":")[0] for fault in control.play()}
     tap.check(not unreported, "the control: the oracle reports each kind of fault", sorted(unreported))
+    with new_month(ReleasedMonth, autumn, DEFAULT_SEED) as released:
+        faults = released.play()
+    for reason, other in itertools.permutations(released.REASONS):
+        missing = [fault for fault in faults if "missing alarm" in fault and reason in fault and other not in fault]
+        tap.check(missing, f"the control: 1.6.0 misses the alarm for {reason}", faults)
+        tap.note(*missing[:1])
+
+
+def main(words):
+    tap, seeds = Tap(limit=20), [word for word in words if not word.startswith("--")] or [DEFAULT_SEED]
+    long, seen = "--long" in words, collections.Counter()
+    for seed, span in itertools.product(seeds, spans(long)):
+        began = time.monotonic()
+        with new_month(Month, span, seed) as month:
+            faults = month.play()
+        seen += month.oracle.situations()
+        tap.check(not faults, f"{span[0]}, seed {seed}: the work is done once, or somebody is told", faults)
+        tap.note(f"{month.oracle.summary()}; {dict(month.incidents)}; {time.monotonic() - began:.1f} s")
+    if long or DEFAULT_SEED in seeds:
+        check_situations(tap, seen, SITUATIONS)
+    check_controls(tap)
     return tap.finish()
 
 

@@ -1,8 +1,15 @@
 # SPDX-License-Identifier: MIT
 """Judge a crontab by what its jobs did, and by what happened to its hosts.
 
-Each due time did its work once, or was paused, or a message or the check reported it, or the table showed its
-tolerated status.  It must start if a host could start it, and nothing alarms without a cause.
+Each due time did its work once, or was paused, or a message, the check or the history reported it.  It must start if a
+host could start it.
+
+The check must fail exactly while a job is not paused, and its latest own run has failed, or it is overdue or piled up.
+Own runs are those for a due time, and reruns.  Only they count in the metrics, unlike an unrelated command under the
+job's lock.  An old run is one that 1.6.0 has made beside this build.  There are three exceptions for it:
+  - An old run of a plain line is stored as a success, whatever its status.  The table must show that status.
+  - The metrics may count an old unrelated command.
+  - The check of 1.6.0 may take an unrelated success for a repair, if that is old or shares a plain line's lock.
 
 netflock does not report two kinds of loss if a later due time starts within the grace.  The summary counts them:
   - "without a host": no host completed a pass while the due time could start.
@@ -28,7 +35,21 @@ LIFE = 5 * MINUTE  # for which a dead host may have seemed to be up at the last 
 PILE_MAX = 60  # runs that may hang without an alarm
 FAILURES_MAX = 3  # since the last minute with a success, after which a host hands over
 
-Check = collections.namedtuple("Check", "time status alarms")  # ALARMS: the sorted names of the unhealthy jobs
+LAG = 10  # the most by which the server's clock runs on during a step
+
+# The situations in which the verdict of a check depends on the rules for runs.
+PLAIN_FAILURE = "a plain line's failure"
+FALSE_REPAIR = "an unrelated success after a failure"
+FALSE_FAILURE = "an unrelated failure after a success"
+REPAIR = "a rerun that repairs"
+FAILED_RERUN = "a rerun that fails"
+SITUATIONS = {PLAIN_FAILURE, FALSE_REPAIR, FALSE_FAILURE, REPAIR, FAILED_RERUN}
+TOLERATED = "a plain line's status that 1.6.0 has stored"
+OLD_SITUATIONS = {TOLERATED, f"{FALSE_REPAIR}, by 1.6.0", f"{FALSE_FAILURE}, by 1.6.0"}
+
+# ALARMS: the sorted names of the unhealthy jobs.  METRICS: those of each job.  OLD: 1.6.0 has reported them.
+Check = collections.namedtuple("Check", "time status alarms metrics old")
+Metrics = collections.namedtuple("Metrics", "failed successes failures last_success")
 
 
 def overlaps(periods, begin, end):
@@ -36,26 +57,29 @@ def overlaps(periods, begin, end):
 
 
 @dataclasses.dataclass
-class Start:
+class Run:
     time: int
-    due: int
+    due: int = 0  # 0: by hand
     host: str = ""
     status: int = 0
-    plain: bool = False  # its status is tolerated
+    own: bool = True  # as opposed to an unrelated command
+    shared: bool = False  # an unrelated command with -s
+    plain: bool = False  # a plain line of --as-cron
+    old: bool = False
     quiet: bool = False  # its host does not report an overrun
     end: float = 0  # math.inf while it hangs
-    shown: bool = False  # the table had its tolerated status
     minute: int = 0  # by the clock of its host
 
     @property
     def failed(self):
-        return self.status != 0 and not self.plain
+        return self.status != 0 and not (self.plain and self.old)
 
 
 @dataclasses.dataclass
 class JobRecord:
     dues: list
-    starts: list = dataclasses.field(default_factory=list)
+    starts: list = dataclasses.field(default_factory=list)  # the runs for due times
+    by_hand: list = dataclasses.field(default_factory=list)  # reruns and unrelated commands
     pauses: list = dataclasses.field(default_factory=list)
     blocks: list = dataclasses.field(default_factory=list)  # the periods in which a hanging run excludes the next
     reports: list = dataclasses.field(default_factory=list)  # when messages said that it had failed or not started
@@ -75,17 +99,60 @@ class JobRecord:
         return any(due in pause or due < pause.start <= due + GRACE and any(later in pause for later in self.dues)
                    for pause in self.pauses)
 
-    def has_failed(self, now):
-        """A success ends the alarm, and a run that has only started does not."""
-        ended = [start for start in self.starts if start.time < now and start.end <= now]
-        return bool(ended) and ended[-1].failed
+    def ended(self, now):
+        """The runs that have ended, in that order.  Within a second, a run by hand comes first."""
+        runs = (run for run in self.by_hand + self.starts if run.time < now and run.end <= now)
+        return sorted(runs, key=lambda run: (run.end, run.time))
 
-    def needs_alarm(self, now):
-        if overlaps(self.pauses, now, now):
-            return False
-        last = next((start for start in reversed(self.starts) if start.time < now), Start(0, 0))
-        overdue = any(last.due < due < now - GRACE and not self.is_excused(due) for due in self.dues)
-        return self.has_failed(now) or overdue or self.is_piled_up(now)
+    def latest(self, now):
+        """Return the last two own runs that have ended, and the unrelated commands since."""
+        previous, last, unrelated = Run(0), Run(0), []
+        for run in self.ended(now):
+            previous, last, unrelated = (last, run, []) if run.own else (previous, last, [*unrelated, run])
+        return previous, last, unrelated
+
+    def is_overdue(self, now):
+        last = next((start for start in reversed(self.starts) if start.time < now), Run(0))
+        return any(last.due < due < now - GRACE and not self.is_excused(due) for due in self.dues)
+
+    def allowed_failed(self, check):
+        """The values that CHECK may report for "the job has failed"."""
+        if overlaps(self.pauses, check.time, check.time):
+            return {False}
+        _, last, unrelated = self.latest(check.time)
+        may_be_fooled = check.old and any(run.old or run.shared and last.plain for run in unrelated if not run.failed)
+        return {last.failed or self.is_piled_up(check.time), *[False] * may_be_fooled}
+
+    def allowed_alarm(self, check):
+        if not overlaps(self.pauses, check.time, check.time) and self.is_overdue(check.time):
+            return {True}
+        return self.allowed_failed(check)
+
+    def situations(self, now):
+        """There are none while something else decides the verdict."""
+        if overlaps(self.pauses, now, now) or self.is_overdue(now) or self.is_piled_up(now):
+            return []
+        previous, last, unrelated = self.latest(now)
+        is_rerun = last.time and not last.due
+        applies = {PLAIN_FAILURE: last.plain and last.failed, TOLERATED: last.status and not last.failed,
+                   REPAIR: is_rerun and previous.failed and not last.status, FAILED_RERUN: is_rerun and last.failed}
+        for run in unrelated:
+            if last.time and run.failed != last.failed:
+                applies[(FALSE_REPAIR if last.failed else FALSE_FAILURE) + ", by 1.6.0" * run.old] = True
+        return [situation for situation in applies if applies[situation]]
+
+    def wrong_metrics(self, check, metrics):
+        """Return the names of those that are wrong."""
+        runs = [run for run in self.ended(check.time) if run.own or run.old]
+        least, most = (collections.Counter(run.failed for run in runs if run.own or counts_old)
+                       for counts_old in (False, True))
+        own_success = max((run.end for run in runs if run.own and not run.failed), default=0)
+        successes = [own_success, *(run.end for run in runs if run.end > own_success and not run.failed)]
+        right = Metrics(failed=metrics.failed in self.allowed_failed(check),
+                        successes=least[False] <= metrics.successes <= most[False],
+                        failures=least[True] <= metrics.failures <= most[True],
+                        last_success=any(-1 <= metrics.last_success - end <= LAG for end in successes))
+        return [name for name, is_right in right._asdict().items() if not is_right]
 
 
 class Oracle:
@@ -128,7 +195,7 @@ class Oracle:
         start = next((start for start in job.starts if start.due == due), None)
         if start and start.status == 0 and start.end < math.inf:
             return "done"
-        if start and start.shown:
+        if start and start.status and start.plain:  # month.py looks for its status at once
             return "shown"
         if not start and overlaps(job.pauses, due, period[-1]):
             return "paused"
@@ -190,20 +257,28 @@ class Oracle:
             if any(start.status == 0 for start in group):
                 success, failures = group[0], []
             else:
-                failures += [start for start in group if start.failed]
+                failures += [start for start in group if start.status and not start.plain]
+
+    def check_faults(self, check):
+        if check.status != bool(check.alarms):
+            yield f"wrong status: {check.status} with the alarms {check.alarms}"
+        yield from (f"false alarm: {name}" for name in check.alarms if name not in self.jobs)
+        for name, job in self.jobs.items():
+            if (count := check.alarms.count(name)) not in job.allowed_alarm(check):
+                yield f"{'false' if count else 'missing'} alarm: {name} with {job.situations(check.time)}"
+            if name not in check.metrics:
+                yield f"missing metrics: {name}"
+            elif wrong := job.wrong_metrics(check, check.metrics[name]):
+                yield f"wrong metrics: {name} has {wrong}"
 
     def alarm_faults(self):
         """Of a series of checks with the same fault, only the first is reported."""
-        previous = set()
+        previous = collections.defaultdict(set)
         for check in self.checks:
-            needed = collections.Counter(name for name, job in self.jobs.items() if job.needs_alarm(check.time))
-            raised = collections.Counter(check.alarms)
-            faults = {*(f"missing alarm: {name}" for name in needed - raised),
-                      *(f"false alarm: {name}" for name in raised - needed)}
-            if check.status != bool(raised):
-                faults.add(f"wrong status: {check.status} with the alarms {check.alarms}")
-            yield from (f"{fault} at {utc(check.time)}" for fault in sorted(faults - previous))
-            previous = faults
+            faults = set(self.check_faults(check))
+            yield from (f"{fault} at {utc(check.time)}" + ", by the check of 1.6.0" * check.old
+                        for fault in sorted(faults - previous[check.old]))
+            previous[check.old] = faults
 
     def faults(self):
         """Each begins with its kind and a colon."""
@@ -211,9 +286,14 @@ class Oracle:
         return [*(fault for judge in judges for name, job in self.jobs.items() for fault in judge(name, job)),
                 *self.host_faults(), *self.alarm_faults()]
 
+    def situations(self):
+        """How often the check of this build has met each."""
+        return collections.Counter(situation for check in self.checks if not check.old
+                                   for job in self.jobs.values() for situation in job.situations(check.time))
+
     def summary(self):
         starts = [start for job in self.jobs.values() for start in job.starts]
         outcomes = collections.Counter(self.outcome(name, due) for name, job in self.jobs.items() for due in job.dues)
         return (f"{outcomes.total()} due times {dict(outcomes)}, {len(starts)} starts, "
                 f"{sum(start.failed for start in starts)} failed; {len(self.checks)} checks, "
-                f"{sum(bool(check.alarms) for check in self.checks)} with an alarm")
+                f"{sum(bool(check.alarms) for check in self.checks)} with an alarm {dict(self.situations())}")

@@ -49,6 +49,8 @@ FLEETS = {
 class MixedMonth(Month):
     """All hosts begin with the last version of FLEET, so the others inherit its data."""
 
+    by_hand_chance = 0.2  # it has more situations to meet
+
     def __init__(self, fleet, span, seed):
         self.fleet, self.names = fleet, string.ascii_lowercase[:fleet.size]
         super().__init__(*span, seed, switches=True)

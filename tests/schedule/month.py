@@ -31,7 +31,7 @@ sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from hosts import CRON_VARIABLES, CRONTAB, FILES, NETFLOCK, RELEASED  # noqa: E402
 from hosts import Cron, Host, Loop, Simulation, wait_for  # noqa: E402
 from model import DAY, HOUR, MINUTE, Entry, clock_changes, due_times, main_loop, utc  # noqa: E402
-from oracle import FALSE_REPAIR, GRACE, LAG, PLAIN_FAILURE, SITUATIONS, SKEW  # noqa: E402
+from oracle import FALSE_REPAIR, GRACE, PLAIN_FAILURE, SITUATIONS, SKEW  # noqa: E402
 from oracle import Check, Metrics, Oracle, Run, overlaps  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
@@ -111,6 +111,7 @@ class Month(Simulation):
     names = "abc"  # of the hosts
     jobs, skews = JOBS, SKEWS
     hang_chance = 0.15  # for each window
+    by_hand_chance = 0.08  # for each minute and each job that has not failed
     program = NETFLOCK  # that is judged; any other is old
 
     def __init__(self, zone, begin, end, seed, switches=False):
@@ -182,7 +183,8 @@ class Month(Simulation):
                 machine.await_detached()
         wait_for(lambda: not any(lock.get("holders") for lock in self.locks()), "the hanging runs have ended")
         for start in self.oracle.jobs[job].starts:
-            start.end = min(start.end, self.now)
+            if start.end == math.inf:
+                start.end, start.recorded_by = self.now, self.servers.reading()
 
     def locks(self):
         return json.loads(self.netflock("status", "--all", "--json").stdout)
@@ -222,7 +224,7 @@ class Month(Simulation):
         else:
             self.expect_status(result, status)
             record.by_hand.append(Run(self.now, status=status, own=False, shared=shared, old=program != self.program,
-                                      end=self.now))
+                                      end=self.now, recorded_by=self.servers.reading()))
 
     def rerun(self, job, host, fails):
         """The oracle does not know that a rerun can claim a due time, so the latest one must have started."""
@@ -244,7 +246,7 @@ class Month(Simulation):
             return
         for job, record in self.oracle.jobs.items():
             rng = self.draws_for(job)
-            if rng.random() >= (0.4 if record.latest(self.now)[1].status else 0.08):
+            if rng.random() >= (0.4 if record.latest(self.now)[1].status else self.by_hand_chance):
                 continue
             if rng.random() < 0.35:
                 action, arguments = self.rerun, (rng.choice(self.names), rng.random() < 0.4)
@@ -399,14 +401,16 @@ class Month(Simulation):
         return Run(self.now, due, event.host, status=3 if ending == FAIL else 0,
                    plain=self.is_plain(event.job, event.host), old=machine.host.program != self.program,
                    quiet=isinstance(machine, Passes) and not machine.host.as_cron,
-                   end=math.inf if ending == HANG else self.now, minute=event.clock // MINUTE)
+                   end=math.inf if ending == HANG else self.now, recorded_by=self.servers.reading(),
+                   minute=event.clock // MINUTE)
 
     def is_shown(self, job, start):
         """No message reports the status of a plain line, and its next run may come before the next check."""
         if start.old:
             table = self.netflock("status", "shop").stdout
             return bool(re.search(rf"^shop/\S*{job}.* exit 3 +{start.host} ", table, re.MULTILINE))
-        failures = self.netflock("history", "--failed", "--json", "--since", f"{LAG}s", "shop/*")
+        age = math.ceil(self.servers.reading() - self.now) + 10
+        failures = self.netflock("history", "--failed", "--json", "--since", f"{age}s", "shop/*")
         return any((job_of(run["name"]), run["status"]) == (job, 3) for run in json.loads(failures.stdout))
 
     def record_start(self, event):

@@ -35,7 +35,6 @@ LIFE = 5 * MINUTE  # for which a dead host may have seemed to be up at the last 
 PILE_MAX = 60  # runs that may hang without an alarm
 FAILURES_MAX = 3  # since the last minute with a success, after which a host hands over
 
-LAG = 10  # the most by which the server's clock runs on during a step
 
 # The situations in which the verdict of a check depends on the rules for runs.
 PLAIN_FAILURE = "a plain line's failure"
@@ -68,6 +67,7 @@ class Run:
     old: bool = False
     quiet: bool = False  # its host does not report an overrun
     end: float = 0  # math.inf while it hangs
+    recorded_by: float = 0  # the server's clock, which runs on during a step, soon after the end
     minute: int = 0  # by the clock of its host
 
     @property
@@ -100,9 +100,9 @@ class JobRecord:
                    for pause in self.pauses)
 
     def ended(self, now):
-        """The runs that have ended, in that order.  Within a second, a run by hand comes first."""
+        """The runs that have ended, in that order."""
         runs = (run for run in self.by_hand + self.starts if run.time < now and run.end <= now)
-        return sorted(runs, key=lambda run: (run.end, run.time))
+        return sorted(runs, key=lambda run: run.recorded_by)
 
     def latest(self, now):
         """Return the last two own runs that have ended, and the unrelated commands since."""
@@ -146,12 +146,13 @@ class JobRecord:
         runs = [run for run in self.ended(check.time) if run.own or run.old]
         least, most = (collections.Counter(run.failed for run in runs if run.own or counts_old)
                        for counts_old in (False, True))
-        own_success = max((run.end for run in runs if run.own and not run.failed), default=0)
-        successes = [own_success, *(run.end for run in runs if run.end > own_success and not run.failed)]
+        successes = [Run(0)]  # of which any may be the last one
+        for run in (run for run in runs if not run.failed):
+            successes = [run] if run.own else [*successes, run]
         right = Metrics(failed=metrics.failed in self.allowed_failed(check),
                         successes=least[False] <= metrics.successes <= most[False],
                         failures=least[True] <= metrics.failures <= most[True],
-                        last_success=any(-1 <= metrics.last_success - end <= LAG for end in successes))
+                        last_success=any(run.end - 1 <= metrics.last_success <= run.recorded_by for run in successes))
         return [name for name, is_right in right._asdict().items() if not is_right]
 
 

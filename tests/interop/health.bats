@@ -112,7 +112,7 @@ requests() {
 	netflock --schedule '* * * * *' --slots 2 "$lock.overlap" true
 	release_holder "$first" 3
 	old try "${rare[@]}" "$lock.repaired" false
-	old netflock "$lock.repaired" true
+	old netflock "${rare[@]}" --rerun "$lock.repaired" true
 	for side in old new; do
 		assert_equal "$($side netflock status --check --names "$lock.*" | xargs)" "$lock.overlap $lock.read" $side
 	done

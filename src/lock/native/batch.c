@@ -109,13 +109,11 @@ read_plainly(struct batch *b, struct candidate *c)
 static bool
 read_job(struct batch *b, struct candidate *c)
 {
-	bool whole =
-	    netflock_snapshot_summary(&c->in, b->replies[PARTS_SUMMARY]);
-
 	c->close = claim_parse(&c->in, record_text(b->replies[PARTS_SCHEDULE]),
 	    record_text(b->replies[PARTS_PAUSE]));
 	zones_apply(&c->in, record_text(b->replies[PARTS_ZONES]));
-	return whole || b->server->no_runs;
+	return netflock_snapshot_summary(&c->in, b->replies[PARTS_SUMMARY]) ||
+	       b->server->no_runs;
 }
 
 static void

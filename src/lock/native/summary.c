@@ -116,6 +116,9 @@ summary_add(struct snapshot *in, struct snapshot_text text)
 
 	if (!record_parse(&r, text) || !record_is_of_job(&r, in->name))
 		return true;
+	/* rules.md: only its own runs */
+	if (in->schedule.known && r.due < 0)
+		return true;
 	if (record_is_kept_after_failure(&r, in->now_ms))
 		add_kept_failure(&in->summary, r, in->now_ms);
 	else if (r.limit != 1) /* the claims show an exclusive attempt */

@@ -5,7 +5,8 @@
  * of the lock complete it.
  *
  * Steps of use: summary_parse(); then summary_add() for each record, the newest
- * first, until it returns false.  The texts must outlive the summary.
+ * first, until it returns false.  That needs in->schedule.  The texts must
+ * outlive the summary.
  */
 #ifndef SUMMARY_H
 #define SUMMARY_H

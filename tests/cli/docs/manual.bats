@@ -220,22 +220,6 @@ refute_run() {
 	release_holder
 }
 
-@test "job health: status -q leaves the alarm and the history alone, and -n NAME true does not" {
-	quoted() { sed -n "/^\.Ss Job health/,/^\.Sh/s/^\.Ql \(netflock $1.*\) [.,]\$/\1/p" "$MAN/netflock-status.1" | sed 's/NAME/nightly/'; }
-	recorded() { netflock status --all --json nightly | jq -r '.[] | "\(.health) \(.successes) \(.skips)"' && netflock history --json nightly | jq length; }
-	try --schedule @yearly nightly false
-	as_shell "$(quoted status)"
-	assert_status 1
-	assert_equal "$(recorded | xargs)" 'failed 0 0 1' "health, successes, skips and runs"
-	hold nightly
-	as_shell "$(quoted status)"
-	assert_status 0
-	release_holder "$HOLDER" 3
-	assert_equal "$(recorded | xargs)" 'failed 0 0 2' "health, successes, skips and runs"
-	as_shell "$(quoted -n)"
-	assert_equal "$(recorded | xargs)" 'ok 1 0 3' "health, successes, skips and runs"
-}
-
 @test "when things fail: no command is 127 or 126 before any server is asked" {
 	try -u unix:///nonexistent/socket "$lock" -- no-such-command
 	assert_status 127

@@ -342,7 +342,7 @@ teardown() {
 
 @test "a success is not repeated if its release is refused for a while" {
 	proxy release:{1..8}:say=-LOADING
-	fire "$NIGHTLY" -u "$PROXY" --attempts 2 --io-timeout 200ms
+	fire "$NIGHTLY" -u "$PROXY" --attempts 2 --io-timeout 200ms --if-unreachable fail
 	assert_status 0
 	assert_silent
 	at '2026-03-02 04:00'

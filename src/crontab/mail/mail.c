@@ -213,13 +213,14 @@ put_mime(struct mail *m, const char *type, const char *encoding)
 {
 	struct span media = span_of(type != NULL ? type : "");
 
-	if (m->quoted)
+	if (m->quoted) {
 		encoding = "quoted-printable";
-	else if (encoding != NULL && strcasecmp(encoding, "auto") == 0)
+		if (span_strip_prefix(&media, "multipart/") ||
+		    span_strip_prefix(&media, "message/"))
+			type = NULL;
+	} else if (encoding != NULL && strcasecmp(encoding, "auto") == 0) {
 		encoding = NULL;
-	if (m->quoted && (span_strip_prefix(&media, "multipart/") ||
-			     span_strip_prefix(&media, "message/")))
-		type = NULL;
+	}
 	text_put(&m->head, "MIME-Version: 1.0\n");
 	put_header(&m->head, "Content-Type", type, "text/plain; charset=UTF-8");
 	put_header(&m->head, "Content-Transfer-Encoding", encoding, "8bit");

@@ -22,19 +22,16 @@ teardown() {
 	common_teardown
 }
 
-# call SCHEDULE [OPTION]...: return when the call has noticed the outage.
-call() {
-	background "$NETFLOCK" -u "unix://$SOCKET" --connect-timeout 500ms --if-unreachable wait --schedule "$@" \
-		"$lock" -c 'echo "$NETFLOCK_NAME" >>"$STARTS"'
+# call_with OPTION...: return when the call has noticed the outage.
+call_with() {
+	background "$NETFLOCK" -u "unix://$SOCKET" "$@" "$lock" -c 'echo "$NETFLOCK_NAME" >>"$STARTS"'
 	WAITING+=("$PID")
 	wait_for_line "$ERR" 'still trying'
 }
-# plain_call SCHEDULE [OPTION]...: the same with the default timeouts. Only -v shows when it has noticed the outage.
-plain_call() {
-	background "$NETFLOCK" -v -u "unix://$SOCKET" --schedule "$@" "$lock" -c 'echo "$NETFLOCK_NAME" >>"$STARTS"'
-	WAITING+=("$PID")
-	wait_for_line "$ERR" 'still trying'
-}
+# call SCHEDULE [OPTION]...
+call() { call_with --connect-timeout 500ms --if-unreachable wait --schedule "$@"; }
+# The same with the default timeouts. Only -v shows when it has noticed the outage.
+plain_call() { call_with -v --schedule "$@"; }
 # After use_boot_clock, "elapse SECONDS" puts the callers' timers that far ahead.
 use_boot_clock() {
 	export BOOTSHIM=$BATS_TEST_TMPDIR/boot

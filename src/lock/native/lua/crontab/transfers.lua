@@ -61,9 +61,8 @@ end
 
 -- The counterpart cannot see the running attempt of JOB, and would report it as vanished.
 local function repeat_previous_result(job)
-  local last, status = job.last, job.before.status
-  if status == '-' then status = '0' end
-  job.last = {due = last.due, count = last.count, status = status, fence = last.fence, id = last.id}
+  local status = job.before.status
+  job.last = schedules.amended(job.last, {status = status == '-' and '0' or status})
 end
 
 -- The state of JOB, or nil while it is in use.  COUNTERPART has its latest `due` time, and whether it `overlaps`.

@@ -26,7 +26,7 @@ end
 -- CLAIM with the status of RUN, if it is the claim of RUN and has none yet.
 local function with_status(claim, run)
   return run.tail.status and claim.id == run.tail.id and claim.status == '-'
-    and {due = claim.due, count = claim.count, status = run.tail.status, fence = claim.fence, id = claim.id}
+    and schedules.amended(claim, {status = run.tail.status})
 end
 
 -- RUN has ended, or has released the lock without starting.

@@ -46,7 +46,7 @@ local function unschedule(key, lock)
   schedules.begin_if_needed(job, 0)
   local last = job.last
   if lock and last.status ~= '-' and tonumber(lock.fence) > tonumber(last.fence) then
-    job.last = {due = last.due, count = last.count, status = last.status, fence = lock.fence, id = last.id}
+    job.last = schedules.amended(last, {fence = lock.fence})
   end
   job.definition = {rule = ''}
   schedules.write(job)

@@ -32,6 +32,12 @@ local function encode_claim(claim)
     or string.format('%.0f %d ', claim.due, claim.count) .. claim.status .. ' ' .. claim.fence .. ' ' .. claim.id
 end
 
+-- A new claim like CLAIM, with the `status` or the `fence` of CHANGES.
+local function amended(claim, changes)
+  return {due = claim.due, count = claim.count, status = changes.status or claim.status,
+    fence = changes.fence or claim.fence, id = claim.id}
+end
+
 local function encode_definition(definition)
   local terms = definition.since and ' since ' .. definition.since .. '/' .. definition.attempts or ''
   return definition.rule .. (definition.host and '\n' .. definition.host .. terms or '')
@@ -100,4 +106,4 @@ local function begin_if_needed(job, due)
 end
 
 return {read = read, write = write, decode = decode, encode_definition = encode_definition,
-  begin_if_needed = begin_if_needed}
+  amended = amended, begin_if_needed = begin_if_needed}

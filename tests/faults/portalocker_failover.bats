@@ -117,20 +117,60 @@ promoted() {
 	return 1
 }
 
-# The old master becomes a replica, which passes the holder's own messages on to it.
-@test "FAILOVER without Sentinels: the command is stopped with 76, whether the URL has two hosts or a name that moves" {
-	local link first
+# Start the master a and its replica b.  The link $MASTER stands for a name in the DNS, and leads to a.
+behind_a_name() {
 	node a --repl-diskless-sync-delay 0
 	node b --replicaof "$(host a)" "$(port a)"
 	wait_until followed_by 1 a
-	link=$NODES_DIR/master
-	ln -s a/s "$link"
+	MASTER=$NODES_DIR/master
+	ln -s a/s "$MASTER"
+}
+
+# The old master becomes a replica, which passes the holder's own messages on to it.
+@test "FAILOVER without Sentinels: the command is stopped with 76, whether the URL has two hosts or a name that moves" {
+	local first
+	behind_a_name
 	terms 3000
 	hold "$lock" $AS $TERMS -u "redis://$(addresses a b)"
 	first=$HOLDER
-	hold "$lock.2" $AS $TERMS -u "unix://$link"
-	ln -sf b/s "$link"
+	hold "$lock.2" $AS $TERMS -u "unix://$MASTER"
+	ln -sf b/s "$MASTER"
 	on a FAILOVER
 	lock=$lock.2 assert_stopped "$TOO_LATE"
 	HOLDER=$first assert_stopped "$TOO_LATE"
+}
+
+# A renewal that times out in the pause of a FAILOVER has this effect: the holder never gets a READONLY.  The rival's two
+# subscriptions make the count on the new master equal to the holder's own.
+@test "a holder that reconnects to a new master under the same name is stopped with 76, with or without a rival there" {
+	local alone rivalled frozen
+	behind_a_name
+	NETFLOCK_URL=unix://$MASTER
+	terms 9000
+	hold "$lock.alone" $AS $TERMS
+	alone=$HOLDER
+	hold "$lock" $AS $TERMS
+	rivalled=$HOLDER
+	freeze_holder
+	frozen=$FROZEN
+	HOLDER=$alone freeze_holder
+	on b REPLICAOF NO ONE
+	on a REPLICAOF "$(host b)" "$(port b)"
+	wait_until slowly followed_by 1 b
+	ln -sf b/s "$MASTER"
+	on a CLIENT KILL TYPE normal
+	hold "$lock" $AS
+	kill -CONT $frozen $FROZEN
+	HOLDER=$alone lock=$lock.alone assert_stopped "$TOO_LATE"
+	HOLDER=$rivalled assert_stopped "$TOO_LATE"
+	assert_undisturbed "$HOLDER"
+}
+
+@test "a holder that reconnects to the same master keeps its lock" {
+	behind_a_name
+	NETFLOCK_URL=unix://$MASTER
+	hold "$lock" $AS
+	on a CLIENT KILL TYPE normal
+	assert_busy "$lock"
+	assert_undisturbed "$HOLDER"
 }

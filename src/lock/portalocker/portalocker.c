@@ -82,7 +82,9 @@ portalocker_start(struct lock *lock)
 	p->taken = 0;
 	p->moving = false;
 	snprintf(p->ping.message, sizeof(p->ping.message), "ping");
-	return portalocker_name_answers(&p->ping, lock->want.name);
+	if (portalocker_name_channel(p->private_channel, lock->want.name) == -1)
+		return -1;
+	return portalocker_name_channel(p->ping.response, lock->want.name);
 }
 
 static void
@@ -117,9 +119,11 @@ take_reply(struct portalocker *p, struct failure *f)
 	if (p->answering)
 		result = RESULT_OK;
 	else if (result == RESULT_OK && s == p->requests) {
+		p->absent = reply_integer(reply, 0) == -1;
 		p->round.others = reply_integer(reply, 0) - p->taken;
 		p->counted = deadline_now();
 	} else if (result == RESULT_OK && s != p->answers) {
+		p->absent = false;
 		if (p->taken++ == 0)
 			p->server_id = session_server_id(s);
 	}

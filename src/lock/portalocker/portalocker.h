@@ -73,8 +73,9 @@ struct portalocker_answer {
 	int64_t replace_ms; /* the age of its call with --replace, or -1 */
 };
 
-/* Choose the channel for the answers to PING, of the lock NAME.  0, or -1 (errno). */
-int portalocker_name_answers(struct portalocker_ping *ping, const char *name);
+/* Choose an unused CHANNEL that belongs to the lock NAME.  0, or -1 (errno). */
+int portalocker_name_channel(
+    char channel[static PORTALOCKER_CHANNEL], const char *name);
 void portalocker_put_ping(
     struct text *out, const struct portalocker_ping *ping);
 void portalocker_put_answer(
@@ -133,6 +134,9 @@ struct portalocker {
 	struct session *seats[2];
 	int taken; /* of the seats */
 	unsigned server_id; /* where they are: session_server_id() */
+	/* Only the seats subscribe to it (rules.md: a private channel). */
+	char private_channel[PORTALOCKER_CHANNEL];
+	bool absent; /* the server of the last ping did not have the seats */
 	/* The subscriptions on the previous master, until they end. */
 	struct session *former[2];
 	int64_t renewed_at; /* when the last ping that came back was sent */

@@ -24,7 +24,8 @@
 bool
 portalocker_is_stranded(const struct portalocker *p)
 {
-	return p->taken > 0 && p->server_id != session_server_id(p->requests);
+	return p->taken > 0 &&
+	       (p->absent || p->server_id != session_server_id(p->requests));
 }
 
 int64_t

@@ -45,7 +45,7 @@ begin(struct inquiry *i, struct failure *f)
 	session_free(i->answers);
 	i->answers = session_another(i->a->session);
 	if (i->answers == NULL ||
-	    portalocker_name_answers(&i->ping, i->name) == -1)
+	    portalocker_name_channel(i->ping.response, i->name) == -1)
 		return lock_fail(f, STATUS_OS, "out of memory");
 	subscription_begin(i->answers, channel, 1, i->a->deadline);
 	while ((result = subscription_step(i->answers, f)) == RESULT_PENDING)

@@ -19,8 +19,10 @@ static void
 subscribe(struct portalocker *p, struct session *s, const char *channel)
 {
 	p->words[0] = channel;
+	p->words[1] = p->private_channel;
 	p->asked = s;
-	subscription_begin(s, p->words, 1, p->call.deadline);
+	subscription_begin(
+	    s, p->words, s == p->answers ? 1 : 2, p->call.deadline);
 }
 
 bool
@@ -37,7 +39,7 @@ enum result
 portalocker_await_answers(struct portalocker *p, struct failure *f)
 {
 	p->looking = false;
-	if (portalocker_name_answers(&p->ping, p->lock.want.name) == -1)
+	if (portalocker_name_channel(p->ping.response, p->lock.want.name) == -1)
 		return lock_fail(f, STATUS_OS, "cannot get random bytes");
 	subscribe(p, p->answers, p->ping.response);
 	return RESULT_PENDING;
@@ -46,6 +48,7 @@ portalocker_await_answers(struct portalocker *p, struct failure *f)
 enum result
 portalocker_look(struct portalocker *p)
 {
+	static const char *const counts[] = { "0", "1", "2" };
 	bool quiet = p->taken == 0 && !session_is_open(p->answers);
 
 	p->ping.number++;
@@ -57,11 +60,13 @@ portalocker_look(struct portalocker *p)
 	p->sent = deadline_now();
 	p->words[0] = p->lock.want.name;
 	p->words[1] = quiet ? "" : text_string(&p->ping_text);
+	p->words[2] = p->private_channel;
+	p->words[3] = counts[p->taken];
 	ask(p, p->requests,
 	    (struct session_request){ .kind = SESSION_CALL,
 		.script = &script_portalocker_look,
 		.nkeys = 1,
-		.argc = 2 });
+		.argc = p->taken > 0 ? 4 : 2 });
 	return RESULT_PENDING;
 }
 
@@ -74,9 +79,7 @@ portalocker_is_deaf(const struct portalocker *p)
 bool
 portalocker_is_alive(const struct portalocker *p)
 {
-	if (portalocker_is_deaf(p))
-		return p->round.others >= 0;
-	return p->heard == (1 << p->taken) - 1;
+	return portalocker_is_deaf(p) || p->heard == (1 << p->taken) - 1;
 }
 
 static void

@@ -16,14 +16,15 @@ static const char *const modes[] = {
 /* Writing */
 
 int
-portalocker_name_answers(struct portalocker_ping *ping, const char *name)
+portalocker_name_channel(
+    char channel[static PORTALOCKER_CHANNEL], const char *name)
 {
 	char random[TOKEN_SIZE];
 
 	if (token_random(random) == -1)
 		return -1;
-	snprintf(ping->response, sizeof(ping->response), "%.*s-%s",
-	    LIMIT_NAME, name, random);
+	snprintf(channel, PORTALOCKER_CHANNEL, "%.*s-%s", LIMIT_NAME, name,
+	    random);
 	return 0;
 }
 

@@ -102,7 +102,7 @@ a_ping_has_only_the_members_that_are_set(void **state)
 	struct text text = { 0 };
 
 	(void)state;
-	assert_int_equal(portalocker_name_answers(&ping, "ch"), 0);
+	assert_int_equal(portalocker_name_channel(ping.response, "ch"), 0);
 	assert_memory_equal(ping.response, "ch-", 3);
 	assert_int_equal(strlen(ping.response), 3 + 32);
 	ping.response[3] = '\0';

@@ -50,6 +50,10 @@ serve(const struct session_request *q, struct fake_rule *rule)
 
 	if (q->script != &script_portalocker_look || rule->result != RESULT_OK)
 		return;
+	if (q->argc == 4 && fake_subscribers(q->argv[0]) < *q->argv[3] - '0') {
+		rule->reply = ":-1";
+		return;
+	}
 	for (; clock_now >= AT(peers.from_ms) && peers.answers[n] != NULL; n++)
 		if (portalocker_read_ping(q->argv[1], q->argv[0], &ping) &&
 		    peers.answers[n][0] != '\0')
@@ -101,9 +105,9 @@ TEST(a_free_lock_is_taken_by_subscribing_and_looking_again)
 	ON(LOOK, .delay_ms = 1);
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_OK);
-	assert_sent(LOOK "(job) ''; SUBSCRIBE job; SUBSCRIBE job; " LOOK
-			 "(job) {\"message\":\"ping\",\"response_channel\":"
-			 "\"job-#1\",\"number\":2}");
+	assert_sent(LOOK "(job) ''; SUBSCRIBE job job-#1; "
+			 "SUBSCRIBE job job-#1; " LOOK
+			 "(job) " PING("#2", ",\"number\":2") " job-#1 2");
 	assert_int_equal(lock->lease_end, AT(1 + SETTLE_MS + LEASE_MS));
 	assert_true(out.connected && out.reached && out.subscribed);
 	assert_true(lock->fence == -1 && lock->session == fake.sessions);
@@ -503,8 +507,6 @@ TEST(a_process_that_left_the_lock_to_another_keeps_its_subscriptions)
 	fake_publish("job", PING("x", ""), 0);
 	assert_run(LOCK_RENEW, RESULT_OK);
 	assert_commands(LOOK);
-	snprintf(fake.sessions[SECOND_SEAT].channel, 8, "other");
-	assert_run(LOCK_RENEW, RESULT_RETRY);
 	fake.sessions[FIRST_SEAT].ends_at = AT(5000);
 	assert_int_equal(next_event(9000), 5000);
 	assert_run(LOCK_LISTEN, RESULT_LOST);
@@ -583,6 +585,32 @@ TEST(a_holder_follows_a_new_master_if_it_is_in_time_and_alone)
 		assert_commands(seats > 0 ? LOOK : "");
 		assert_int_equal(fake_subscribers("old"), 0);
 	}
+}
+
+TEST(subscriptions_count_only_on_the_server_that_runs_the_ping)
+{
+	for (int unreadable = 0; unreadable < 2; unreadable++) {
+		set_up(NULL);
+		fake.urls[0].tls = true;
+		hold();
+		if (unreadable)
+			lock_abandon(lock);
+		snprintf(fake.sessions[SECOND_SEAT].channel, 8, "old");
+		peers.answers[0] = HOLDER;
+		assert_run(LOCK_RENEW, RESULT_LOST);
+		assert_int_equal(fake_subscribers("old"), 0);
+	}
+
+	/* A pending writer subscribes again before it acquires the lock. */
+	set_up(READER);
+	open_lock();
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	fail_over(0);
+	fake.server_id--;
+	peers.answers[0] = NULL;
+	assert_run(LOCK_QUEUE, RESULT_OK);
+	assert_int_equal(fake_subscribers("job"), 2);
+	assert_int_equal(fake_subscribers("old"), 0);
 }
 
 TEST(a_holder_follows_one_failover_after_another)

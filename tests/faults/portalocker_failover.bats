@@ -174,3 +174,20 @@ behind_a_name() {
 	assert_busy "$lock"
 	assert_undisturbed "$HOLDER"
 }
+
+@test "a waiter follows a name that moves while the old master still answers, without a storm of connections" {
+	local waiter
+	behind_a_name
+	NETFLOCK_URL=unix://$MASTER
+	hold "$lock" $AS
+	background "$NETFLOCK" $AS "$lock" -- true
+	waiter=$PID
+	wait_until eval 'on a CLIENT LIST | grep -q " name=netflock-$waiter .* sub=1 "'
+	on b REPLICAOF NO ONE
+	ln -sf b/s "$MASTER"
+	on b CONFIG RESETSTAT
+	release_holder "$HOLDER" # 76 if it reconnects, as when the release interrupts a reply to a ping
+	finish "$waiter"
+	assert_status 0
+	assert_between "$(on b INFO stats | tr -d '\r' | sed -n 's/^total_connections_received://p')" 1 10 connections
+}

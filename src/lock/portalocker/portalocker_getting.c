@@ -213,6 +213,8 @@ portalocker_get(struct portalocker *p, struct lock_outcome *out)
 	if (p->leaving)
 		return wait_outside(p, out);
 	if (portalocker_is_stranded(p)) {
+		/* It may be the requests that still go to the old server. */
+		session_close(p->requests);
 		portalocker_drop_all(p);
 		p->wake_at = 0;
 	}

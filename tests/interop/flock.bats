@@ -76,9 +76,11 @@ load flock
 }
 
 # bats test_tags=long
+# The soft limit on file locks is no limit in Linux, and soon becomes the job's tag (src/run/members/lineage.h).
 @test "the command inherits the environment, limits, directory and process group unchanged" {
 	compare <<-'EOF'
-		report='env | grep -v ^_= | sort; umask; pwd; nice; cat /proc/self/limits; cut -d" " -f5,6 /proc/self/stat'
+		report='env | grep -v ^_= | sort; umask; pwd; nice; cut -d" " -f5,6 /proc/self/stat
+			sed -E "s/^(Max file locks) +[^ ]+ +/\1 /" /proc/self/limits'
 		env sh -c "$report" >plain
 		for option in -x -o -F; do
 			flock $option f sh -c "$report" | diff plain - && echo "$option: same"

@@ -212,7 +212,7 @@ server_kill() {
 	local pid
 	pid=$(server_pid)
 	kill -KILL "$pid" 2>/dev/null || :
-	wait_until process_gone "$pid"
+	wait_until threads_gone "$pid"
 }
 
 # Kill it if it runs, start it again with these options and what it has saved ("$R SAVE", --appendonly yes).
@@ -387,6 +387,11 @@ process_gone() {
 	local line
 	{ read -r line <"/proc/$1/stat"; } 2>/dev/null || return 0
 	case ${line##*) } in [ZX]*) return 0 ;; *) return 1 ;; esac
+}
+# A zombie's other threads can still have its sockets open.
+threads_gone() {
+	local threads=("/proc/$1/task/"*)
+	process_gone "$1" && [ ${#threads[@]} -le 1 ]
 }
 processes_gone() {
 	local pid

@@ -48,7 +48,7 @@ node_kill() {
 	local pid
 	pid=$(node_pid "$1")
 	kill -KILL "$pid" 2>/dev/null || : # it may be dead
-	wait_until process_gone "$pid"
+	wait_until threads_gone "$pid"
 }
 node_back() {
 	local name=$1

@@ -189,7 +189,7 @@ me() { echo "$(id -un)@$(hostname)"; }
 	tree=$(process_tree "$HOLDER")
 	kill -STOP $tree
 	$R DEL "netflock:{$lock}" >/dev/null
-	netflock "$lock" -- true
+	netflock --io-timeout "${IO_TIMEOUT}ms" "$lock" -- true # the recall of the stopped holder must end within its lease
 	kill -CONT $tree
 	finish "$HOLDER"
 	assert_status 76

@@ -155,8 +155,9 @@ open_files() {
 }
 
 @test "deleted on the server and taken by another: the script gets TERM" {
-	terms 1500
+	terms 3000
 	script "$TERMS" "$STAY"
+	wait_until subscribed
 	# Stopped, or they would restore it before anybody can take it.
 	local front keeper
 	front=$(the_front)
@@ -164,7 +165,7 @@ open_files() {
 	kill -STOP "$front" "$keeper"
 	wait_until is_stopped "$keeper"
 	$R DEL "netflock:{$lock}"
-	try acquire -t 30s "$lock" # -n would wait for the stopped keeper
+	try acquire -t 30s --io-timeout "${IO_TIMEOUT}ms" "$lock" # the recall of the stopped keeper must end within its lease
 	assert_status 0
 	kill -CONT "$keeper" "$front"
 	finish

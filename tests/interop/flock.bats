@@ -75,8 +75,8 @@ load flock
 	EOF
 }
 
-# bats test_tags=long
 # The soft limit on file locks is no limit in Linux, and soon becomes the job's tag (src/run/members/lineage.h).
+# bats test_tags=long
 @test "the command inherits the environment, limits, directory and process group unchanged" {
 	compare <<-'EOF'
 		report='env | grep -v ^_= | sort; umask; pwd; nice; cut -d" " -f5,6 /proc/self/stat

@@ -154,6 +154,35 @@ waited() {
 	assert_equal "$status:$(<"$OUT")" 0:ran
 }
 
+# The server evicts a lock's keys one by one.  Without its record, the stopped waiter cannot hold the lock back.
+@test "a call that finds only a queue waits for the forgotten holder too" {
+	local keeper waiter caller key="netflock:{$lock}"
+	hold_idle
+	keeper=$(keeper_of "$HOLDER")
+	background "$NETFLOCK" $PATIENT "$lock" -- true
+	waiter=$PID
+	wait_for_waiters 1
+	stop_process "$waiter"
+	stop_process "$HOLDER"
+	stop_process "$keeper"
+	$R DEL "$key" "$key:waiters"
+	$R CONFIG RESETSTAT
+	background "$NETFLOCK" -t 1h --io-timeout 5m --connect-timeout 1h "$lock" -- echo ran
+	caller=$PID
+	wait_until scripts_run_are 2
+	flush
+	$R PUBLISH "$key" free
+	wait_for_scripts 1
+	kill -CONT "$keeper" "$HOLDER" "$waiter"
+	wait_until holder_said restored
+	[ ! -s "$OUT" ]
+	release_holder
+	assert_status 0
+	finish "$waiter"
+	finish "$caller"
+	assert_equal "$status:$(<"$OUT")" 0:ran
+}
+
 @test "a subscriber that does not answer delays one call, and refuses none" {
 	local options
 	subscribe
@@ -195,6 +224,20 @@ waited() {
 	try -n -t 1h --io-timeout 5m --connect-timeout 1h "$lock" -- true
 	assert_status 75
 	release_holder
+	finish
+	assert_status 0
+}
+
+@test "a call that waits behind such a waiter is queued at once" {
+	local first
+	hold other $LONG
+	background "$NETFLOCK" --with other "$lock" -- true
+	first=$PID
+	wait_for_waiters 1
+	background "$NETFLOCK" -t 1h --io-timeout 5m --connect-timeout 1h "$lock" -- true
+	wait_for_waiters 2
+	release_holder
+	finish "$first"
 	finish
 	assert_status 0
 }

@@ -24,6 +24,21 @@ def _(w):
     equal({k: reply.get(k) for k in want}, want)
 
 
+@test('a try behind a queue is recalled if it would wait, and a subscriber is not queued')
+def _(w):
+    def ask(skip, recall):
+        party = w.party('t3')
+        return party.call('acquire', party.tail(), '', '', '', '', '', skip, '', '', recall)[0]
+
+    holder, waiter = w.party('t1').held().listen(), w.party('t2')
+    waiter.waits()
+    w.do('DEL', holder.keys[0], holder.keys[0] + ':waiters')
+    equal([ask('', 'first'), ask('', 'again'), ask('', 'last'), ask('busy', 'first')],
+          ['recalled', 'recalled', 'busy', 'busy'])
+    holder.deafen()
+    equal(ask('', 'first'), 'busy')
+
+
 @test('a busy acquire writes nothing')
 def _(w):
     w.party('t1').held()

@@ -17,7 +17,8 @@
 #define SUBSCRIBE "1 subscribe: p:{a}:ID p:{a}"
 #define HELD "[held '7000' 2]"
 #define QUEUED(position, again) \
-	"[queued '9' " #position " " #again " K 1 '' 0 5]"
+	"[queued '9' " #position " " #again " K 1 R 0 5]"
+#define QUEUED_WITHOUT_HOLDER "[queued '9' 2 9000 K 1 '' 0 5]"
 #define WITH_B .with = (const char *const[]){ "b" }, .with_count = 1
 #define SCHEDULED \
 	.schedule = &daily, .due_ms = 60000, .grace_ms = 5, .attempts = 2
@@ -538,6 +539,9 @@ TEST(a_waiter_asks_again_when_the_server_or_a_message_says)
 		{ QUEUED(2, 9000), "head 5000;", 1001, .is_first = true },
 		{ QUEUED(2, 9000), "head 0;", 1, .is_first = true },
 		{ QUEUED(2, 9000), "head 9;head 5000;", 5001,
+		    .is_first = true },
+		{ QUEUED_WITHOUT_HOLDER, "", .ms = 9001 },
+		{ QUEUED_WITHOUT_HOLDER, "head 9;head 5000;", 1,
 		    .is_first = true },
 		{ QUEUED(3, 9000), "free;", .ms = 60 },
 		{ QUEUED(3, 50), "free now;", .ms = 51 },

@@ -48,12 +48,10 @@ session_greet_node(struct session *s)
 		greet(s, TOPIC_ASKING, 1, (const char *[]){ "ASKING" });
 }
 
-void
-session_greet(struct session *s)
+bool
+session_greet_default(struct session *s)
 {
 	const struct url_login *login = &s->settings.url->login;
-	const char *name = s->settings.client_name;
-	char db[16];
 
 	s->greeting_count = s->greetings_heard = 0;
 	s->login_refused = false;
@@ -62,6 +60,15 @@ session_greet(struct session *s)
 	if (login->optional == URL_OPTIONAL_USER && login->user != NULL)
 		greet(s, TOPIC_DEFAULT_AUTH, 2,
 		    (const char *[]){ "AUTH", login->password });
+	return s->greeting_count > 0;
+}
+
+void
+session_greet(struct session *s)
+{
+	const char *name = s->settings.client_name;
+	char db[16];
+
 	authenticate(s, TOPIC_AUTH, session_login_first(s));
 	snprintf(db, sizeof(db), "%d", s->settings.url->db);
 	if (s->settings.url->db != 0)

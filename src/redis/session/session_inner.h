@@ -54,6 +54,7 @@ enum session_question {
 	QUESTION_SCRIPT, /* ... or as a whole, if the server has forgotten it */
 	QUESTION_PROBE,	 /* whether it is up, and may have lost data */
 	QUESTION_ROLE,	 /* whether a server without a command is a Sentinel */
+	QUESTION_LOGIN,	 /* whether the default user has the password */
 	QUESTION_REPLICAS /* how many have what was written */
 };
 
@@ -127,6 +128,12 @@ struct session {
 
 /* session_greeting.c ------------------------------------------------- */
 
+/*
+ * Call this first on a new connection.  Returns true if it has queued the default
+ * user's AUTH, whose reply must arrive before session_greet(): Redis 7.2 and
+ * Valkey do not answer a refused AUTH while another reply is pending.
+ */
+bool session_greet_default(struct session *s);
 /* Put who we are, and where we work, into what is sent. */
 void session_greet(struct session *s);
 /*

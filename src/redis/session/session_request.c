@@ -174,6 +174,13 @@ find_first(struct session *s)
 }
 
 static enum result
+greet_and_proceed(struct session *s)
+{
+	session_greet(s);
+	return proceed(s);
+}
+
+static enum result
 connect_first(struct session *s)
 {
 	enum result r = transport_open(&s->transport, s->where,
@@ -190,8 +197,11 @@ connect_first(struct session *s)
 	s->in.start = s->in.end = 0;
 	memset(&s->scan, 0, sizeof(s->scan));
 	session_restart_reset(s);
-	session_greet(s);
-	return proceed(s);
+	if (!session_greet_default(s))
+		return greet_and_proceed(s);
+	s->question = QUESTION_LOGIN;
+	s->phase = PHASE_SEND;
+	return RESULT_OK;
 }
 
 static enum result
@@ -403,6 +413,8 @@ hear(struct session *s, struct reply **reply)
 
 	if (r == RESULT_RETRY)
 		return start_over(s);
+	if (r == RESULT_OK && s->question == QUESTION_LOGIN)
+		return greet_and_proceed(s);
 	if (r == RESULT_OK)
 		r = session_take(s, reply);
 	/* A proxy accepts connections while its server is down. */
@@ -456,7 +468,8 @@ give_up(struct session *s, enum result r)
 	session_forget_held(s);
 	session_stop_search(s);
 	/* Half a request is never executed, nothing to undo. */
-	if (s->phase == PHASE_HEAR && s->verdict == RESULT_OK)
+	if (s->phase == PHASE_HEAR && s->verdict == RESULT_OK &&
+	    s->question != QUESTION_LOGIN)
 		s->state = SESSION_STALE;
 	else if (s->phase != PHASE_FIND && s->phase != PHASE_CONFIRM)
 		session_close(s);

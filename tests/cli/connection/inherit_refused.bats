@@ -84,6 +84,15 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 	is_refused
 }
 
+# Redis 7.2 and Valkey do not answer a refused AUTH while another reply is pending.
+@test "nothing is sent behind the default user's AUTH before its reply" {
+	fake --log requests 'auth secret => lose'
+	configure "${FAKE/\/\////app:secret@}"
+	try --url "${FAKE/\/\////:secret@}" --connect-timeout 300ms "$lock" echo ran
+	assert_status 69
+	assert_equal "$(cut -d ' ' -f 2- requests | grep -vxE 'connect|closed' | sort -u)" 'AUTH secret' requests
+}
+
 @test "a wrong login that I give for the URL fails, although the server needs none" {
 	NETFLOCK_URL='' is_refused
 	is_refused --user app

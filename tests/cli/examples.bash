@@ -44,7 +44,7 @@ here() {
 		ln -sf "$NETFLOCK" "$STUBS/libexec/flock"
 	fi
 	text=${text//'/usr/local/libexec/netflock'/$STUBS/libexec}
-	text=${text//'find /srv |'/'true |'}
+	text=${text//'cd /srv '/'cd . '}
 	text=${text//'/usr/local/bin'/$STUBS}
 	text=${text//'/etc/shop'/$STUBS/shop}
 	text=${text//'redis://locks.example.com'/$NETFLOCK_URL}

@@ -12,7 +12,7 @@ load ../process
 
 # The command in the crontab of a recipe.
 # A recipe's crontab line with only the job's program, since units and pods have no shell.
-line_in() { block "$1" | tail -n 1 | sed "s#-c '.* | \(.*\)'#-- $STUBS/\1#"; }
+line_in() { block "$1" | tail -n 1 | sed "s#-c '.* && \(.*\)'#-- $STUBS/\1#"; }
 command_in() { line_in "$1" | cut -d' ' -f6-; }
 
 @test "every file for cron, systemd and Kubernetes has a test here" {

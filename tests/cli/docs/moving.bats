@@ -61,7 +61,7 @@ in_own_system() {
 	private "$(block flock-paths)" >"$BATS_TEST_TMPDIR/conf"
 	calls="for call in 'sudo sh -c' 'su - root -s /bin/sh -c' 'env PATH=/usr/bin:/bin sh -c'; do
 		\$call 'flock -n $file true; echo -n \$?; flock -n $file.local true; echo \$?' || :
-	done; $(private "$(block flock-doctor)")"
+	done; $(private "$(block flock-doctor)") | grep flock:"
 	hold "$file"
 	local first=$HOLDER
 	hold "$file.local"

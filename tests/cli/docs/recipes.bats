@@ -524,7 +524,7 @@ pass_at() { at "$@" && as_cron "$(here "$(readme_example crontab)")"; }
 	done
 	assert_silent
 	assert_ran sync-orders dump
-	assert_equal "$(zcat dump.gz)" data
+	assert_equal "$(<dump.sql)" data
 	as_shell "netflock status --check $(grep -o 'shop/sync-orders-[0-9a-f]*' "$MAN/netflock-crontab.5")"
 	assert_status 0
 	assert_equal "$(netflock history -q --output shop/backup)" dumped

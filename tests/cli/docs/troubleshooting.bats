@@ -37,27 +37,57 @@ typed() {
 	as_shell "$1"
 	assert_status 0
 }
-example() {
-	as_shell "set -e; $(readme_example "$1")
-${2-}"
-}
+# incident N: the Nth command of the block that opens the page.
+incident() { readme_example incident | sed -n "$1p"; }
 shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 
 @test "every command and every error on the page has a test here" {
 	tested() { sed -nE "s/^	($1) '([^']*)'.*/\\2/p" "$BATS_TEST_FILENAME" | sort -u; }
 	assert_equal "$(grep -oE '`netflock [^`]*' "$PAGE" | tr -d '`' | sort -u)" "$(tested typed)" commands
-	assert_equal "$(sed -nE 's/^<!-- example: (.*) -->/\1/p' "$PAGE" | sort)" "$(tested example)" examples
-	assert_equal "$(cut -c 1-4 "$PAGE" | uniq | grep -c '^    ')" "$(tested example | wc -l)" blocks
+	assert_equal "$(grep -c '^    ' "$PAGE")" "$(grep -oE '\(incident [0-9]+' "$BATS_TEST_FILENAME" | sort -u | wc -l)" "lines of blocks"
 	assert_equal "$(entries | cut -d '|' -f 1 | sort)" "$(tested 'provoke|assert_entry')" errors
 }
 
-@test "the daily commands show the server, the settings, the jobs, the holder and the runs" {
+@test "incident: the holder and its runs are shown" {
 	hold nightly
-	example 'inspect'
+	as_shell "set -e; $(incident 1)
+$(incident 2)
+$(incident 3)"
 	assert_status 0
-	assert_stderr_matches 'probe: .*fence'
-	assert_output_matches 'reach: .*NETFLOCK_URL.*nightly +held .*nightly: held.* running '
+	assert_output_matches "nightly +held .*nightly: held.* pid $HOLDER.* running "
 	release_holder
+}
+
+confirmed() { run in_place python3 -S "$TESTS/tools/pty.py" 'expect:y/N' 'send:y\n' -- sh -c "$1" && assert_status 0; }
+
+@test "incident: a crontab's jobs are stopped, and then everything else" {
+	hold shop/drain
+	confirmed "$(incident 7)"
+	holder_ends
+	assert_status 76
+	hold nightly
+	background "$NETFLOCK" nightly true
+	wait_for_waiters 1
+	as_shell "$(incident 6)"
+	assert_output_matches 'nightly: held by .*would reset'
+	confirmed "$(incident 8)"
+	finish "$PID"
+	assert_status 75
+	holder_ends
+	assert_status 76
+	assert_equal "$(netflock status --names)" ''
+}
+
+@test "incident: a Python lock is shown and freed" {
+	$R SET report 0cc175b9c0f1b6a831c399e269772661
+	as_shell "$(incident 9)"
+	assert_output_matches '^report: held'
+	as_shell "$(incident 10)"
+	assert_status 0
+	assert_equal "$($R EXISTS report)" 0
+}
+
+@test "doctor checks the server, and shows the settings" {
 	typed 'netflock doctor'
 	assert_output_matches 'clients: .*eviction: .*persistence: '
 	typed 'netflock doctor --show-config'
@@ -72,12 +102,12 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 	try -v -n -E 0 nightly false
 	assert_said busy
 	wait_until shows ', connected'
-	example 'reset'
+	as_shell "$(incident 4)"
 	assert_status 0
 	assert_free
 	holder_ends
-	assert_entry 'reset by'
-	assert_stderr_matches 'lock lost'
+	assert_status 76
+	assert_stderr_matches 'lock lost: it was reset by'
 	typed 'netflock history nightly'
 	assert_output_matches 'RESET BY'
 	explains 1 'not held' reset nightly
@@ -99,13 +129,11 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 @test "a script leaves its lock behind" {
 	token=$(netflock acquire -t 1h nightly)
 	shows 'nightly: held.*not connected'
-	example 'acquire' 'echo went on'
-	assert_entry 'busy: held by'
-	assert_output ''
-	typed 'netflock reset --now nightly'
+	as_shell "$(incident 5)"
+	assert_free
 	provoke 'not held by this token' held nightly "$token"
 	explains 64 'TOKEN is empty' release nightly ''
-	example 'acquire' 'netflock release nightly "$token"'
+	as_shell 'token=$(netflock acquire -n --pid $$ nightly) && netflock held nightly "$token"'
 	assert_status 0
 }
 
@@ -151,11 +179,10 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 	provoke 'WRONGPASS' "${login[@]}" nightly true
 	echo secret >"$file"
 	$R ACL SETUSER jobs -evalsha
-	provoke 'no permission for' "${login[@]}" nightly true
+	explains 77 'no permission for' "${login[@]}" nightly true
 	cure=${stderr#*(redis-cli }
 	$R <<<"${cure%% &&*}"
 	cured "${login[@]}" nightly true
-	typed 'netflock doctor nightly'
 	explains 0 --password-file -v -u "unix://jobs:secret@$SERVER_DIR/s" nightly true
 }
 
@@ -178,8 +205,7 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 	server_restart_empty
 	wait_until holder_prints 'held again'
 	release_holder
-	stderr=$(holder_stderr)
-	assert_entry 'held again'
+	assert_status 0
 }
 
 @test "the server stops answering while the command runs" {
@@ -200,7 +226,6 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 	release_holder
 	stderr=$(holder_stderr)
 	server_restart
-	assert_entry 'cannot renew the lock'
 	assert_entry 'cannot release the lock'
 }
 
@@ -227,8 +252,8 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 
 @test "the command is missing, too slow, or asks for its own lock" {
 	run -127 --separate-stderr netflock nightly no-such-command
-	assert_entry 'cannot run'
-	provoke 'cannot run' nightly "$PAGE"
+	assert_stderr_matches 'cannot run'
+	explains 126 'cannot run' nightly "$PAGE"
 	explains 124 'ran longer than' -T 100ms nightly sleep 1000
 	provoke 'wait for itself' nightly "$NETFLOCK" nightly true
 }

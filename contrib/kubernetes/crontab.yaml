@@ -41,6 +41,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         # If one job runs out of memory, Kubernetes kills this container with all of its jobs.
+        # Give such a job its own Deployment and crontab name, or set singleProcessOOMKill for the kubelet.
         - name: cron
           image: registry.example.com/app:1.0
           securityContext:
@@ -48,6 +49,8 @@ spec:
             capabilities: {drop: [ALL]}
           command: ["netflock", "--crontab", "/etc/shop/shop.cron", "--as-cron", "--loop"]
           # In a rollout, running jobs have this long to finish, while the new pods start the next ones.
+          # Give a job that never ends a shorter time, as in "# netflock: -n --stop-timeout 5s".
+          # Do so for a job with --max-runtime too, or it gets this hour after its SIGTERM.
           args: ["--stop-timeout", "1h", "shop"]
           # The probe does not see the arguments, so configure the connection here or in netflock.conf.
           env:

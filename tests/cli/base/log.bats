@@ -69,7 +69,7 @@ ended None $output 3"
 }
 
 @test "--log json: the manual has every event, and no other" {
-	assert_equal "$(sed -n '/^\.Ss Events/,/^\.El/s/^\.It Cm //p' "$MAN/netflock-logs.7" | sort)" \
+	assert_equal "$(sed -n '/^\.Ss Events/,/^\.El/s/^\.It Cm //p' "$MAN/netflock-logs.7" | sed 's/ , /\n/g' | sort)" \
 		"$(sed -nE 's/^\t\[MESSAGE_[A-Z_]+\] = \{ "([a-z_]+)".*/\1/p' "$HERE/src/base/message.c" | sort -u)"
 }
 

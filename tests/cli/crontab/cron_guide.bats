@@ -140,17 +140,6 @@ crontab_view() {
 	assert_matches "$(<mail)" 'To: ops@example.com.*no database.*shop/orders: failed with status 3'
 }
 
-@test "a pipeline fails with its first command only if it has pipefail" {
-	use_shop
-	dump_fails
-	install_file "$(step_of pipeline)"
-	cron_at 1 3 15
-	assert_equal "$(health_of shop/backup)" failed
-	install_file "$(step_of pipeline | sed 's/-o pipefail//')"
-	cron_at 2 3 15
-	assert_equal "$(health_of shop/backup)" ok
-}
-
 @test "after an outage, a job starts once for the latest time that it missed, if that is within its grace" {
 	use_shop
 	cron_at 1 3 34

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/error/failure.h"
+#include "base/text/text.h"
 #include "redis/tls/tls_inner.h"
 #include "redis/url/where.h"
 
@@ -138,19 +139,17 @@ verdict_text(const struct tls *tls)
 static void
 wrong_name(const struct tls *tls, struct failure *f)
 {
-	char aliases[200] = "";
+	struct text aliases = { 0 };
 
-	for (int i = 0; i < tls->alias_count; i++) {
-		size_t used = strlen(aliases);
-
-		(void)snprintf(aliases + used, sizeof(aliases) - used,
-		    " or '%s'", tls->aliases[i]);
-	}
+	for (int i = 0; i < tls->alias_count; i++)
+		text_format(&aliases, " or '%s'", tls->aliases[i]);
 	failure_set(f, STATUS_REFUSED,
-	    "'%s' is not trusted: its certificate is for %s, not for '%s'%s%s",
+	    "'%s' is not trusted: its certificate is for %s, not for "
+	    "'%s'%.199s%s",
 	    tls->url->endpoint, tls->names[0] != '\0' ? tls->names : "no host",
-	    tls->name, aliases,
+	    tls->name, text_string(&aliases),
 	    tls->announced ? " (--sni sets the name to expect)" : "");
+	text_free(&aliases);
 }
 
 static enum result

@@ -5,8 +5,8 @@
 
 #include <stdint.h>
 
-/* Signal NUMBER, from 1 to 64, in a set that is a uint64_t. */
-#define SIGNAL_BIT(number) (UINT64_C(1) << ((number)-1))
+/* Signal NUMBER in a set that is a uint64_t; 0 for those of MIPS above 64. */
+#define SIGNAL_BIT(number) ((uint64_t)((number) <= 64) << (((number)-1) & 63))
 
 /* Number of "TERM", "SIGTERM" or "15"; -1 if there is none. */
 int signal_number(const char *text);

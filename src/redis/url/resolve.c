@@ -84,7 +84,8 @@ start_process(const struct url *url, int out, pid_t *pid)
 	*pid = (pid_t)syscall(SYS_clone, 0L, 0L, 0L, 0L, 0L);
 	if (*pid == -1)
 		return errno;
-	if (*pid == 0) {
+	/* On SPARC the child gets its parent's pid as the result. */
+	if (*pid == 0 || getpid() != self) {
 		task_die_with(self);
 		look_up_name(url, out);
 		_exit(0);

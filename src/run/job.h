@@ -116,6 +116,8 @@ int64_t job_once_window(int64_t period_ms);
 void job_ping(const struct job *job);
 /* Tell JOB->notify that the command runs.  Returns 0, or -1 with F set. */
 int job_ready(const struct job *job, struct failure *f);
+/* When the command has ended: warn if that message has not been delivered. */
+void job_warn_if_not_ready(const struct job *job);
 /* What messages tell of JOB now; it ends with STATUS, or -1: not known yet. */
 struct message_facts job_facts(const struct job *job, int status);
 

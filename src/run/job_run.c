@@ -153,6 +153,7 @@ job_run(struct job *job, struct front_result *result)
 
 	memset(result, 0, sizeof(*result));
 	if (supervise(job, result) == 0) {
+		job_warn_if_not_ready(job);
 		if (job->relay != -1)
 			await_output(job, &result->verdict);
 		return;

@@ -26,7 +26,7 @@ has_children(void)
  * Returns whether FRONT is stopped, as far as is known.
  */
 static bool
-follow(pid_t front)
+follow(const struct job *job, pid_t front)
 {
 	static bool stopped;
 	int wstatus;
@@ -36,6 +36,8 @@ follow(pid_t front)
 	    WNOHANG | WUNTRACED | WCONTINUED)) > 0) {
 		if (pid != front)
 			continue;
+		if (WIFSIGNALED(wstatus) || WIFEXITED(wstatus))
+			job_warn_if_not_ready(job);
 		if (WIFSIGNALED(wstatus))
 			signals_die(WTERMSIG(wstatus));
 		if (WIFEXITED(wstatus))
@@ -57,7 +59,7 @@ pass_on(const struct job *job, pid_t front, const struct signals_event *event)
 	struct failure f;
 
 	if (event->number == SIGCHLD || event->told_to_all ||
-	    (event->number == SIGCONT && !follow(front)))
+	    (event->number == SIGCONT && !follow(job, front)))
 		return;
 	if (event->reset)
 		sigqueue(front, SIGTERM, SIGNAL_RESET);
@@ -79,7 +81,7 @@ stand(struct job *job, pid_t front)
 		poll(&fd, 1, -1);
 		while (signals_next(&job->signals, &event))
 			pass_on(job, front, &event);
-		follow(front);
+		follow(job, front);
 	}
 }
 

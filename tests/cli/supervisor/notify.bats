@@ -97,6 +97,27 @@ manager_end() {
 	finish "$manager"
 }
 
+@test "--ready: a service manager whose queue is full gets every message later, and holds up no stop" {
+	local start
+	for start in exec 'sleep 1 & exec'; do
+		manager_start "$BATS_TEST_TMPDIR/manager.${#start}"
+		kill -STOP "$MANAGER"
+		python3 -c 'import socket, sys
+while True: socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(b"x", socket.MSG_DONTWAIT, sys.argv[1])' "$NOTIFY_SOCKET" 2>/dev/null || :
+		run -124 --separate-stderr sh -c "$start"' "$NETFLOCK" --ready --max-runtime 0.1 "$0" -- sleep 600' "$lock"
+		assert_said not-notified "socket=$NOTIFY_SOCKET"
+		background sh -c "$start"' "$NETFLOCK" --ready "$0" -- sh -c "echo up; exec sleep 600"' "$lock"
+		wait_for_line "$OUT" up
+		kill -CONT "$MANAGER"
+		wait_for_line "$WORDS" '^READY=1$'
+		assert_equal "$(grep -v '^x' "$WORDS"; cat "$WORDS.sender")" "$(printf '%s\n' 'STATUS=the lock is held' READY=1 "$PID")"
+		kill "$PID"
+		finish
+		assert_equal "$(cat "$ERR")" ""
+		manager_end
+	done
+}
+
 @test "--ready: a full stderr that nobody reads does not keep the service manager from it" {
 	manager_start "$BATS_TEST_TMPDIR/manager"
 	mkfifo "$BATS_TEST_TMPDIR/pipe"

@@ -2,8 +2,6 @@
 #include "run/background.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -18,16 +16,8 @@
 #include "run/supervise/front.h"
 #include "run/job.h"
 #include "run/supervise/ping.h"
-
-/* O_PATH does not keep a pipe or a terminal open. */
-static int
-open_script_stderr(const struct job *job)
-{
-	pid_t pid = job->command.argv != NULL ? getpid()
-					      : job->work.lineage.root.pid;
-
-	return open(PROC_PATH("/proc/%d/fd/2", pid), O_PATH | O_CLOEXEC);
-}
+#include "run/supervise/printer.h"
+#include "run/workload/script_stderr.h"
 
 /* In the child.  If there is no keeper to say that it is ready we say why. */
 static _Noreturn void
@@ -45,7 +35,8 @@ keep(struct job *job)
 	if (job->work.holders != NULL)
 		close(job->fdlock.marker.fd);
 	descriptors_close_inherited();
-	job->script_stderr = open_script_stderr(job);
+	job->script_stderr = script_stderr_remember(
+	    job->command.argv != NULL ? getpid() : job->work.lineage.root.pid);
 	descriptors_null(job->attended ? 2 : 3);
 	if (!job->attended) /* flock reports the status of its command */
 		sentry_start_for_script(&job->page->sentry,
@@ -54,7 +45,8 @@ keep(struct job *job)
 	job->work.known->spared[0] = getpid(); /* the job may adopt us */
 	job_run(job, &result);
 	sentry_stop(&job->page->sentry); /* if no keeper has started */
-	if (job->attended && result.verdict.outcome == PLAN_FAILED)
+	if (result.verdict.outcome == PLAN_FAILED && (job->attended ||
+	    script_stderr_borrow(&job->work.observer, job->script_stderr)))
 		message_error(job->lock->want.name, "%s", result.failure.text);
 	if (result.failure.status != 0)
 		send(job->link, &result.failure, sizeof(result.failure),
@@ -133,14 +125,6 @@ may_leave(const struct page *page, const struct plan *plan)
 	    (plan->stage == PLAN_DONE && page->sent == 0 && !proc_in_container());
 }
 
-/* The caller's stderr must have the keeper's messages before we exit. */
-static void
-await_messages(const struct page *page, int64_t until)
-{
-	while (page->printed < page->sent && deadline_now() < until)
-		poll(NULL, 0, 1);
-}
-
 int
 background_finish(struct job *job)
 {
@@ -157,7 +141,8 @@ background_finish(struct job *job)
 		waitpid(page->front, &wstatus, 0);
 		plan = page_plan(page);
 	} else {
-		await_messages(page, deadline_now() + want->terms.io);
+		/* The caller's stderr must have them before we exit. */
+		printer_await(page, deadline_now() + want->terms.io);
 	}
 	if (plan.lock == PLAN_HELD)
 		return 0;

@@ -16,6 +16,10 @@ is_gvisor() { [ -e /proc/sentry-meminfo ]; }
 not_in_gvisor() { ! is_gvisor || skip "missing in this kernel: $1"; }
 
 kernel_has_pidfd() { python3 -Sc 'import os; os.pidfd_open(os.getpid())'; }
+kernel_has_pidfd_getfd() { # of a process that is no descendant
+	grep -q "^Seccomp:.0" /proc/self/status &&
+		python3 -Sc 'import ctypes, os, sys; sys.exit(ctypes.CDLL(None).syscall(438, os.pidfd_open(os.getppid()), 2, 0) < 0)'
+}
 # /proc/locks, and the locks in /proc/PID/fdinfo.
 kernel_has_lock_lists() { [ -e /proc/locks ]; }
 # What a process sleeps for.

@@ -8,6 +8,7 @@
 #include "base/message.h"
 #include "base/os/task.h"
 #include "run/workload/descriptors.h"
+#include "run/workload/script_stderr.h"
 
 #define QUEUE_SIZE 1024
 #define BLOCKED_PAUSE_MS 20
@@ -16,6 +17,7 @@ struct entry {
 	enum { OWN_MESSAGE, KEEPER_MESSAGE, CLOSE_STREAMS } kind;
 	const struct loop_job *job;
 	bool for_script; /* the front has no stderr of its own any more */
+	struct observer script;
 	struct page_message message;
 };
 
@@ -39,15 +41,19 @@ static bool
 run_next(void)
 {
 	const struct entry *e = &queue.entries[queue.done++ % QUEUE_SIZE];
-	bool borrowed = e->for_script && descriptors_borrow_stderr(PROC_FD_PATH(
-					     e->job->script_stderr));
+	_Atomic unsigned *printed = &e->job->page->printed;
+	bool borrowed = e->for_script &&
+			script_stderr_borrow(&e->script, e->job->script_stderr);
+	/* The keeper must not wait for a slow reader. */
+	bool blocked = borrowed && message_blocked();
 
+	*printed += e->kind == KEEPER_MESSAGE && blocked;
 	if (e->kind != CLOSE_STREAMS)
 		e->job->log(e->job->arg, (enum message_event)e->message.event,
 		    e->message.text);
 	if (e->kind == CLOSE_STREAMS || borrowed)
 		descriptors_null(3);
-	e->job->page->printed += e->kind == KEEPER_MESSAGE;
+	*printed += e->kind == KEEPER_MESSAGE && !blocked;
 	return --queue.pending > 0;
 }
 
@@ -67,6 +73,31 @@ run_without_thread(void)
 {
 	while (queue.threadless && !must_wait())
 		queue.threadless = run_next();
+}
+
+bool
+printer_explains_stop(const struct plan *p, enum message_event event)
+{
+	return p->cause != PLAN_NO_CAUSE && message_is_shown(event) &&
+	       (event == MESSAGE_LOST || event == MESSAGE_RESET ||
+		   event == MESSAGE_TIMED_OUT);
+}
+
+/* Decide whether the message E goes to the stderr of a script. */
+static struct entry *
+address(struct entry *e)
+{
+	enum message_event event = (enum message_event)e->message.event;
+	const struct plan plan = page_plan(e->job->page);
+	struct workload *w = e->job->work;
+
+	e->for_script =
+	    !plan.policy->foreground && !e->job->attended &&
+	    (event == MESSAGE_KEPT || printer_explains_stop(&plan, event));
+	if (e->for_script && w->kind->find_main != NULL)
+		w->kind->find_main(w);
+	e->script = w->observer;
+	return e;
 }
 
 static bool
@@ -89,7 +120,7 @@ printer_say(struct loop *l, enum message_event event, const char *text)
 		.message.event = (char)event };
 
 	snprintf(e.message.text, sizeof(e.message.text), "%s", text);
-	return post(&e);
+	return post(address(&e));
 }
 
 void
@@ -102,9 +133,7 @@ printer_receive(struct loop *l)
 	    (n = task_receive(l->channel, &e.message, sizeof(e.message) - 1)) >
 	    (ssize_t)offsetof(struct page_message, text)) {
 		((char *)&e.message)[n] = '\0';
-		e.for_script = e.message.event == MESSAGE_KEPT &&
-			       l->job.script_stderr != -1 && !l->job.attended;
-		post(&e);
+		post(address(&e));
 	}
 }
 
@@ -112,6 +141,13 @@ void
 printer_close_streams(struct loop *l)
 {
 	post(&(struct entry){ .kind = CLOSE_STREAMS, .job = &l->job });
+}
+
+void
+printer_await(const struct page *page, int64_t until)
+{
+	while (page->printed < page->sent && deadline_now() < until)
+		poll(NULL, 0, 1);
 }
 
 void

@@ -20,4 +20,9 @@ void printer_close_streams(struct loop *l);
 /* Wait until all that is done.  It no longer waits for a slow reader. */
 void printer_finish(void);
 
+/* Whether EVENT says why the job of P is stopped: a script's stderr gets it. */
+bool printer_explains_stop(const struct plan *p, enum message_event event);
+/* In another process: wait until the keeper's messages are done, or UNTIL. */
+void printer_await(const struct page *page, int64_t until);
+
 #endif

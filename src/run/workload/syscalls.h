@@ -28,5 +28,8 @@
 #ifndef SYS_close_range
 #define SYS_close_range SYSCALLS_NUMBER(436)
 #endif
+#ifndef SYS_pidfd_getfd
+#define SYS_pidfd_getfd SYSCALLS_NUMBER(438)
+#endif
 
 #endif

@@ -34,6 +34,8 @@ struct tree_process {
 	bool outside;	  /* the job, as from tree_is_outside() */
 	bool has_lock;	  /* it has asked for the lock, or has its descriptor */
 	bool signalled;	  /* it was told to stop */
+	bool key_target;  /* of the last key (workload/terminal.h) */
+	bool got_key;	  /* a stop signal of the terminal was passed on to it */
 	bool judged;	  /* the next three are set */
 	bool regrouped;	  /* it stems from another group than the caller's */
 	enum membership membership;

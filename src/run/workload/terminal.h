@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The terminal's keys, for a command that has left the caller's process group,
- * as timeout(1) and setsid(1) do.  Typed alone, it would lead the group that
- * the terminal signals, so its whole group gets them
- * (design.md: a command's own group).
+ * The terminal's keys, for the processes of a job that have left the caller's
+ * process group, as timeout(1) does (design.md: a job's own groups).
+ *
+ * The front calls terminal_is_key() for each signal.  For a key it calls
+ * terminal_signal_command(), and has the keeper call terminal_signal_groups().
  */
 #ifndef TERMINAL_H
 #define TERMINAL_H
@@ -14,14 +15,14 @@
 struct signals_event;
 struct workload;
 
+/* Whether EVENT comes from the terminal, or is job control. */
+bool terminal_is_key(const struct signals_event *event);
 /*
- * In the front: whether EVENT comes from the terminal or is job control, and
- * has missed COMMAND, which may be 0.
+ * Returns whether COMMAND has left our group.  If so, and NUMBER is not job
+ * control, its group gets that signal now, because the keeper may hang.
  */
-bool terminal_has_missed(pid_t command, const struct signals_event *event);
-/* Send the signal NUMBER to COMMAND, and to the group that it leads. */
-void terminal_send(pid_t command, int number);
-/* In the keeper, whose parent is FRONT: do to that group what Ctrl-Z does. */
-void terminal_suspend(struct workload *w, pid_t front);
+bool terminal_signal_command(pid_t command, int number);
+/* Send the signal NUMBER to the groups that are left.  FRONT is our parent. */
+void terminal_signal_groups(struct workload *w, pid_t front, int number);
 
 #endif

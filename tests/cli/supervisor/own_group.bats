@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor
-# The terminal's keys reach a command that leaves the process group.  Each line is typed with and without netflock.
+# The terminal's keys reach the processes of a job that leave the process group.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
 load ../common
 load ../process
@@ -52,6 +52,8 @@ same_with_netflock() {
 	assert_free
 }
 JOB="sh -c 'echo ready; exec sleep 600'"
+ALL_KEYS=('send:\x03' 'expect:seen INT' 'send:\x1a' 'expect:Stopped.*\n> ' 'send:fg\n' 'expect:seen CONT' foreground:other 'send:\x1c')
+ALL_SEEN='seen INT,Stopped,seen CONT,seen QUIT,seen status 4'
 
 @test "Ctrl-C and Ctrl-\\ end a job under timeout" {
 	same_with_netflock 'seen status 130' "timeout 1h $JOB" 'send:\x03'
@@ -72,6 +74,57 @@ JOB="sh -c 'echo ready; exec sleep 600'"
 @test "so it does under timeout, and Ctrl-C still works afterwards" {
 	same_with_netflock 'Stopped,seen status 130' "timeout 1h $JOB" \
 		'send:\x1a' 'expect:Stopped.*\n> ' 'send:fg\n' foreground:other 'send:\x03'
+}
+
+# The final "exit" keeps each shell from replacing itself.  Ctrl-\ would end dash, so that has a trap.
+@test "the keys reach a group below a shell once" {
+	typed "$NETFLOCK $lock dash -c 'trap : INT QUIT; ./leader ./counter QUIT; exit'" "${ALL_KEYS[@]}"
+	assert_equal "$seen" "$ALL_SEEN"
+}
+
+# bats test_tags=long
+@test "so they do however it is nested" {
+	local line
+	echo 'trap : INT QUIT; "$@"; exit' >step
+	for line in 'bash step dash step' 'bash -o pipefail -c '\''trap : INT QUIT; "$@" | (trap "" INT QUIT; cat)'\'' -' \
+		"$NETFLOCK $lock.inner" "dash step $NETFLOCK $lock.inner dash step"; do
+		typed "$NETFLOCK $lock $line ./leader ./counter QUIT" "${ALL_KEYS[@]}"
+		assert_equal "$seen" "$ALL_SEEN" "$line"
+	done
+}
+
+# bats test_tags=long
+@test "Ctrl-Z suspends a job under a nested timeout, and Ctrl-C ends it" {
+	local line
+	echo 'echo $$ >job.pid; echo ready; exec sleep 600' >job
+	for line in '' "timeout 1h $NETFLOCK $lock.inner"; do
+		typed "$NETFLOCK $lock $line dash -c 'timeout 1h sh job 2>&1; exit'" 'send:\x1a' 'expect:Stopped.*\n> ' \
+			'send:until grep -q "^State:.T" /proc/$(<job.pid)/status; do sleep 0.02; done; fg\n' 'expect:exit.\n' \
+			foreground:other 'send:\x03'
+		assert_equal "$seen" 'Stopped,seen status 130' "$line"
+	done
+}
+
+# bats test_tags=long
+@test "a daemon gets no key, and a group whose parent passes it on gets it once" {
+	local line
+	for line in 'setsid' 'nohup ./leader' "$(command -v nohup) timeout 1h"; do
+		echo "$line ./counter none alone >daemon & until [ -s daemon ]; do sleep 0.02; done; ./counter INT alone" >job
+		rm -f daemon
+		typed "$NETFLOCK $lock bash job" 'send:\x1a' 'expect:Stopped.*\n> ' 'send:fg\n' 'expect:seen CONT' foreground:other 'send:\x03'
+		wait_until no_keeper
+		assert_equal "$(cat daemon)" ready "$line"
+	done
+	echo 'setpgrp, exec @ARGV unless $child = fork; $SIG{INT} = sub { select undef, undef, undef, 0.1; kill INT => -$child }; wait' >parent
+	typed "$NETFLOCK $lock perl parent ./counter INT alone" 'send:\x03'
+	assert_equal "$seen" 'seen INT,seen status 0'
+}
+
+# bats test_tags=long
+@test "an interactive shell keeps its own job control" {
+	echo './counter none alone & read -r; kill -TSTP $(ps -o ppid= $PPID); ./counter INT alone; wait; exit 3' >job
+	typed "$NETFLOCK $lock bash --norc -ic '. ./job'" 'send:\n' 'expect:^ready' 'send:\x03'
+	assert_equal "$seen" 'seen INT,seen status 3'
 }
 
 # Typed alone, setsid forks, so the keys would miss the job and end only the wait for it.

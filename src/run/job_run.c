@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* The hand-over of a job whose lock is held to the supervisor. */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lock/advice.h"
 #include "lock/backend.h"
@@ -10,9 +12,16 @@
 #include "run/stand_in.h"
 #include "run/supervise/front.h"
 #include "run/supervise/release.h"
+#include "run/workload/modes.h"
 #include "run/workload/relay.h"
 
 #define OUTPUT_PATIENCE (1000 * DEADLINE_MS)
+
+/* A process runs one job. */
+static struct {
+	struct modes modes;
+	struct page_message postponed; /* until they are restored */
+} terminal = { .modes.fd = -1 };
 
 int
 job_share(struct job *job)
@@ -31,17 +40,55 @@ job_share(struct job *job)
 	return job->page != NULL ? 0 : -1;
 }
 
+/* The status of a job that is stopped for EVENT; -1 for other events. */
+static int
+status_of(enum message_event event)
+{
+	if (event == MESSAGE_LOST || event == MESSAGE_RESET)
+		return STATUS_LOST;
+	return event == MESSAGE_TIMED_OUT ? STATUS_TIMEOUT : -1;
+}
+
+static void
+print_event(const struct job *job, enum message_event event, const char *text)
+{
+	struct message_facts facts = job_facts(job, status_of(event));
+
+	message_tell(event, job->lock->want.name, &facts, "%s", text);
+}
+
+static bool
+is_stopped(const struct job *job)
+{
+	return page_plan(job->page).cause != PLAN_NO_CAUSE;
+}
+
+/* A full-screen program erases its screen at its exit, and the reason too. */
 static void
 log_event(void *arg, enum message_event event, const char *text)
 {
 	const struct job *job = arg;
-	int status = event == MESSAGE_LOST || event == MESSAGE_RESET
-			 ? STATUS_LOST
-		     : event == MESSAGE_TIMED_OUT ? STATUS_TIMEOUT
-						  : -1;
-	struct message_facts facts = job_facts(job, status);
+	struct page_message *m = &terminal.postponed;
 
-	message_tell(event, job->lock->want.name, &facts, "%s", text);
+	if (status_of(event) != -1 && m->text[0] == '\0' && is_stopped(job) &&
+	    isatty(STDERR_FILENO) && modes_are_raw(&terminal.modes)) {
+		m->event = (char)event;
+		snprintf(m->text, sizeof(m->text), "%s", text);
+	} else {
+		print_event(job, event, text);
+	}
+}
+
+/* A command that ends by itself may have set the modes on purpose. */
+static void
+restore_terminal(const struct job *job, const struct plan_verdict *v)
+{
+	const struct page_message *m = &terminal.postponed;
+
+	if (is_stopped(job) || v->signal != 0 || v->outcome == PLAN_FAILED)
+		modes_restore(&terminal.modes);
+	if (m->text[0] != '\0')
+		print_event(job, (enum message_event)m->event, m->text);
 }
 
 static int
@@ -136,6 +183,7 @@ supervise(struct job *job, struct front_result *result)
 		    "cannot prepare to fork: %s", strerror(errno));
 	supervised.page = job->page;
 	if (job->policy.foreground) {
+		modes_save(&terminal.modes);
 		job->work.known = &job->page->tree;
 		job->command.envp =
 		    environment_make(job, &job->command.pid_count);
@@ -153,6 +201,7 @@ job_run(struct job *job, struct front_result *result)
 
 	memset(result, 0, sizeof(*result));
 	if (supervise(job, result) == 0) {
+		restore_terminal(job, &result->verdict);
 		job_warn_if_not_ready(job);
 		if (job->relay != -1)
 			await_output(job, &result->verdict);

@@ -25,6 +25,7 @@
 #include "run/getting.h"
 #include "run/job.h"
 #include "run/workload/launch.h"
+#include "run/workload/modes.h"
 
 struct call {
 	const struct job_spec *spec;
@@ -213,8 +214,11 @@ run_command(struct call *call)
 		.close_fd = call->how->close ? call->fd : -1,
 		.ready = confirm,
 		.arg = call };
-	int error = launch_start(&launch), wstatus;
+	struct modes modes;
+	int error, wstatus;
 
+	modes_save(&modes);
+	error = launch_start(&launch);
 	if (error != 0)
 		return cancel(call, error);
 	if (job->acquired != 0)
@@ -224,9 +228,11 @@ run_command(struct call *call)
 		return interrupt_status(wstatus);
 	holders_report(&job->work, wstatus);
 	close(call->fd);
-	if (background_finish(job) == -1)
+	if (background_finish(job) == -1) {
+		modes_restore(&modes);
 		return status_unlike(
 		    STATUS_LOST, call->spec->waiting.conflict_status);
+	}
 	return interrupt_status(wstatus);
 }
 

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/os/proc.h"
@@ -52,12 +53,24 @@ borrow_current(const struct observer *script)
 	return borrowed;
 }
 
+/* dash redirects its own stderr for the length of "step 2>/dev/null". */
+static bool
+stderr_is_null(void)
+{
+	struct stat st;
+
+	return fstat(STDERR_FILENO, &st) == 0 && S_ISCHR(st.st_mode) &&
+	       st.st_rdev == makedev(1, 3);
+}
+
 /* Without a pidfd, the pid may belong to another process by now. */
 bool
 script_stderr_borrow(const struct observer *script, int remembered)
 {
-	if (script->process.pid != 0 && script->pidfd != -1 &&
-	    !observer_has_exited(script))
-		return borrow_current(script);
+	bool lives = script->process.pid != 0 && script->pidfd != -1 &&
+		     !observer_has_exited(script);
+
+	if (lives && borrow_current(script) && !stderr_is_null())
+		return true;
 	return descriptors_borrow_stderr(PROC_FD_PATH(remembered));
 }

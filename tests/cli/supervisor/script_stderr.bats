@@ -58,6 +58,12 @@ reset() {
 	assert_equal "$(sed -E "s/$REASON/reason/" "$OUT" "$S.log" | xargs)" "before reason after"
 }
 
+@test "a script whose stderr is /dev/null for a step gets the reason on the one that it had" {
+	start pipe "$ACQUIRE"'; { : >"$S.up"; sleep 600; } 2>/dev/null'
+	reset "$lock"
+	assert_equal "$(grep -cE "$REASON" "$OUT")" 1
+}
+
 @test "the reason follows the options of the call, and a script that is not stopped gets none" {
 	OPTIONS=-q start pipe "$ACQUIRE"
 	reset "$lock"

@@ -55,7 +55,12 @@ portalocker_put_answer(struct text *out, const struct portalocker_answer *a)
 	json_string(&j, "holder_id", a->id);
 	json_string(&j, "mode", modes[a->mode]);
 	json_number(&j, "protocol", 1);
-	json_bool(&j, "elected", a->elected);
+	/*
+	 * portalocker 4.2 expects an exclusive rival with a higher id to step
+	 * down if the reply has this member, even as false.  A holder never does.
+	 */
+	if (a->elected)
+		json_bool(&j, "elected", true);
 	json_bool(&j, "claims", a->claims);
 	json_bool(&j, "revoked", a->revoked);
 	json_string(&j, "kind", a->script ? "script" : "command");

@@ -142,6 +142,8 @@ our_own_answers_come_back_as_they_were(void **state)
 		assert_true(b.revoked == a.revoked && b.script == a.script);
 		assert_true(b.held_ms == 1 && b.lease_ms == 2 && b.ttl_ms == 3);
 		assert_int_equal(b.replace_ms, a.replace_ms);
+		assert_int_equal(
+		    strstr(text_string(&text), "elected") != NULL, a.elected);
 		assert_int_equal(strstr(text_string(&text), "replace") != NULL,
 		    a.replace_ms >= 0);
 		assert_string_equal(b.owner.user, "ann");

@@ -4,6 +4,7 @@
 # --protocol portalocker, next to Python programs: Debian's portalocker is "2", what 4.0 and later send is "4" (subscriber.py).
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2030,SC2031
 load ../cli/common
+load ../cli/fake
 load ../cli/process
 load ../cli/rights
 PROTOCOL=portalocker
@@ -213,6 +214,47 @@ journal_has() { [ "$($R LLEN "journal:$lock")" -ge "$1" ]; }
 	python_end
 	try status $AS --quiet "$lock"
 	assert_status 1
+}
+
+@test "status shows the address of a Python holder, even of a stopped one, if the user may list it" {
+	local generation address
+	$R ACL SETUSER unlisted on '>pw' '~*' '&*' +@all -client
+	for generation in 2 4; do
+		python_hold $generation
+		address=$($R CLIENT LIST TYPE pubsub | sed -nE "s/.* addr=([^ ]*) .* name=$lock-lock.*/\1/p")
+		try status $AS "$lock"
+		assert_output_line " +address +$address"
+		kill -STOP "$PEER"
+		try status $AS "$lock"
+		kill -CONT "$PEER"
+		assert_output_line " +address +$address"
+		NETFLOCK_URL=unix://unlisted:pw@$SERVER_DIR/s try status $AS "$lock"
+		assert_status 0
+		assert_output_line "$lock: held"
+		python_end
+	done
+}
+
+@test "status and reset work on a full server that refuses SUBSCRIBE" {
+	local now
+	fake "subscribe => reply -OOM command not allowed when used memory > 'maxmemory'."
+	python_hold 4
+	try status -u "$FAKE" $AS "$lock"
+	assert_output_line "$lock: held"
+	try reset -u "$FAKE" $AS --now "$lock"
+	assert_status 0
+	assert_equal "$(subscribers)" 0
+	peer_end
+	for now in '' --now; do
+		hold "$lock" $AS
+		try reset -u "$FAKE" $AS $now "$lock"
+		assert_status 0
+		finish "$HOLDER"
+		assert_status 76
+	done
+	try status -u "$FAKE" $AS "$lock"
+	assert_output "$lock: free"
+	fake_ends
 }
 
 @test "status tells a holder's ttl from the rest of its lease" {

@@ -65,7 +65,8 @@ fill_holder(struct table_cell *row, const struct snapshot *lock,
     const struct snapshot_holder *h)
 {
 	if (h->kind == SNAPSHOT_PROGRAM)
-		print_text(&row[HOLDER].text, h->token);
+		PRINT(&row[HOLDER].text, h->token,
+		    h->owner.host.len > 0 ? " at " : "", h->owner.host);
 	else
 		print_who_cell(&row[HOLDER], &h->owner);
 	if (h->kind == SNAPSHOT_PROGRAM && h->lease_ms < 0)
@@ -155,6 +156,7 @@ put_program(struct text *out, const struct snapshot_holder *h)
 	text_put(out, "\n" INDENT);
 	if (h->live) {
 		text_put(out, "held as long as it is connected\n");
+		put_line(out, "address", h->address);
 		put_line(out, "command", h->owner.command);
 	} else if (h->data) {
 		text_put(out, "its value is not a token\n");

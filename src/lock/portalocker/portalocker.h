@@ -7,6 +7,7 @@
  *     portalocker_failover.c  following a new master
  *     portalocker_seats.c     our subscriptions, and what comes on them
  *     portalocker_operator.c  looking at locks, and taking them away
+ *     portalocker_clients.c   their connections in CLIENT LIST
  *     portalocker_decide.c    what the answers of others mean for us
  *     portalocker_text.c      pings and answers as text
  *

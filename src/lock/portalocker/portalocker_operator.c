@@ -11,14 +11,12 @@
 #include "base/text/number.h"
 #include "base/text/seen.h"
 #include "lock/portalocker/portalocker.h"
+#include "lock/portalocker/portalocker_clients.h"
 #include "lock/walk.h"
 
 /* Who has not answered by then is told of as such. */
 #define ANSWERS (400 * DEADLINE_MS)
 #define TRIES 3
-/* A holder's id is the part of its connection's name that is not the lock's. */
-#define ID_NETFLOCK "netflock/"
-#define ID_PYTHON "lock"
 #define ID_MUTE "mute" /* all subscribers that do not answer */
 
 /* ------------------------------------------------------------------ */
@@ -29,6 +27,7 @@ struct inquiry {
 	const char *name;
 	struct portalocker_ping ping;
 	struct session *answers;
+	bool ignores_answers; /* a full server may refuse SUBSCRIBE */
 	struct snapshot *in; /* takes the answers; NULL: they do not matter */
 	int64_t count; /* so many got the ping */
 	int64_t answered;
@@ -36,6 +35,7 @@ struct inquiry {
 	int64_t until; /* for the answers */
 };
 
+/* Choose the channel for the answers, and subscribe to it if they matter. */
 static enum result
 begin(struct inquiry *i, struct failure *f)
 {
@@ -47,6 +47,8 @@ begin(struct inquiry *i, struct failure *f)
 	if (i->answers == NULL ||
 	    portalocker_name_channel(i->ping.response, i->name) == -1)
 		return lock_fail(f, STATUS_OS, "out of memory");
+	if (i->ignores_answers)
+		return RESULT_OK;
 	subscription_begin(i->answers, channel, 1, i->a->deadline);
 	while ((result = subscription_step(i->answers, f)) == RESULT_PENDING)
 		if (!operator_sleep(i->a, i->answers, DEADLINE_NEVER))
@@ -110,12 +112,13 @@ add_holder(struct snapshot *in, const struct portalocker_answer *a,
 
 /* A holder that does not identify itself; WHAT is shown as its command. */
 static void
-add_unknown(struct snapshot *in, const char *id, const char *what)
+add_unknown(
+    struct snapshot *in, const char *id, const char *token, const char *what)
 {
-	struct portalocker_answer a = { .id = "unknown",
-		.mode = PORTALOCKER_EXCLUSIVE,
+	struct portalocker_answer a = { .mode = PORTALOCKER_EXCLUSIVE,
 		.held_ms = -1, .lease_ms = -1, .ttl_ms = -1, .replace_ms = -1 };
 
+	snprintf(a.id, sizeof(a.id), "%s", token[0] != '\0' ? token : "unknown");
 	snprintf(a.owner.command, sizeof(a.owner.command), "%s", what);
 	add_holder(in, &a, id);
 }
@@ -124,12 +127,14 @@ static void
 add_subscriber(struct snapshot *in, const struct portalocker_answer *a)
 {
 	struct snapshot_waiter w = snapshot_new_waiter;
-	char id[sizeof(ID_NETFLOCK) + sizeof(a->id)];
+	char id[sizeof(PORTALOCKER_ID_NETFLOCK) + sizeof(a->id)];
 
-	snprintf(id, sizeof(id), "%s%s", a->known ? ID_NETFLOCK : ID_PYTHON "-",
+	snprintf(id, sizeof(id), "%s%s",
+	    a->known ? PORTALOCKER_ID_NETFLOCK : PORTALOCKER_ID_PYTHON "-",
 	    a->id);
 	if (a->id[0] == '\0') {
-		add_unknown(in, ID_PYTHON, "portalocker before 4.0");
+		add_unknown(in, PORTALOCKER_ID_PYTHON, "",
+		    "portalocker before 4.0");
 	} else if (a->mode != PORTALOCKER_PENDING) {
 		add_holder(in, a, id);
 	} else {
@@ -186,21 +191,131 @@ gather(struct inquiry *i, struct failure *f)
 	return i->answered < i->count ? result : RESULT_OK;
 }
 
+enum clients { ALL_CLIENTS, SUBSCRIBERS };
+
 static enum result
-inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
+list_clients(struct operator *a, enum clients which, struct reply **r,
     struct failure *f)
+{
+	static const char *const argv[] = { "CLIENT", "LIST", "TYPE", "pubsub" };
+	struct session_request q = { .argc = which == SUBSCRIBERS ? 4 : 2,
+		.argv = argv };
+
+	return walk_call(a, &q, r, f);
+}
+
+static bool
+next_subscriber(const char **at, const char *name, struct portalocker_client *c)
+{
+	while (portalocker_clients_next(at, c))
+		if (c->is_subscribed && strcmp(c->lock, name) == 0)
+			return true;
+	return false;
+}
+
+/* Whether IN has the holder or the waiter that C belongs to. */
+static bool
+is_listed(const struct snapshot *in, const struct portalocker_client *c)
+{
+	for (size_t i = 0; i < in->holder_count; i++)
+		if (strcmp(in->holders[i].id.data, c->id) == 0)
+			return true;
+	for (size_t i = 0; i < in->waiter_count; i++)
+		if (strcmp(in->waiters[i].token.data, c->token) == 0)
+			return true;
+	return false;
+}
+
+/*
+ * Give H the address of each connection in CLIENTS that may be its own: without
+ * a token or an answer, several may.  If there is just one, H also gets a host.
+ */
+static void
+add_address(struct snapshot *in, struct snapshot_holder *h, const char *clients)
+{
+	bool is_mute = strcmp(h->id.data, ID_MUTE) == 0;
+	struct portalocker_client c;
+	struct text all = { 0 };
+	const char *port;
+	int count = 0;
+
+	while (next_subscriber(&clients, in->name, &c))
+		if (is_mute ? !is_listed(in, &c) : strcmp(c.id, h->id.data) == 0)
+			text_format(&all, count++ > 0 ? ", %s" : "%s", c.address);
+	h->address = snapshot_string(in, text_string(&all));
+	text_free(&all);
+	port = strrchr(h->address.data, ':');
+	if (count == 1 && port != NULL && strcmp(port, ":0") != 0)
+		h->owner.host = snapshot_copy(
+		    in, h->address.data, (size_t)(port - h->address.data));
+}
+
+/* The addresses are optional: the user may not be allowed to list them. */
+static void
+add_addresses(
+    struct operator *a, struct snapshot *in, const struct reply *clients)
+{
+	struct reply *subscribers = NULL;
+	struct failure ignored;
+
+	for (size_t i = 0; i < in->holder_count; i++) {
+		if (in->holders[i].kind != SNAPSHOT_PROGRAM)
+			continue;
+		if (clients == NULL) {
+			if (list_clients(a, SUBSCRIBERS, &subscribers,
+				&ignored) != RESULT_OK)
+				return;
+			clients = subscribers;
+		}
+		add_address(in, &in->holders[i], reply_text(clients));
+	}
+	reply_free(subscribers);
+}
+
+/*
+ * Like gather(), on a server that is too full for a subscription.  The names of
+ * the connections replace the answers, so every subscriber counts as a holder.
+ */
+static enum result
+gather_names(struct inquiry *i, struct failure *f)
+{
+	struct portalocker_client c;
+	struct reply *r = NULL;
+	enum result result;
+
+	i->ignores_answers = true;
+	result = ask(i, f);
+	if (result == RESULT_OK && i->count > 0)
+		result = list_clients(i->a, SUBSCRIBERS, &r, f);
+	for (const char *at = reply_text(r); next_subscriber(&at, i->name, &c);) {
+		i->answered++;
+		if (!is_listed(i->in, &c))
+			add_unknown(i->in, c.id, c.token,
+			    "not asked: the server is out of memory");
+	}
+	reply_free(r);
+	if (result != RESULT_OK)
+		return result == RESULT_TIMEOUT ? RESULT_BROKEN : result;
+	return i->answered < i->count ? RESULT_TIMEOUT : RESULT_OK;
+}
+
+/* CLIENTS is the reply to CLIENT LIST, or NULL if the caller has none. */
+static enum result
+describe(struct operator *a, const char *name, const struct reply *clients,
+    struct snapshot *in, struct failure *f)
 {
 	struct inquiry i = { .a = a, .name = name, .in = in,
 		.ping = { .message = "ping", .number = 1 } };
 	enum result result = gather(&i, f);
 	char mute[48];
 
-	(void)waiters;
 	/* Who is about to renew, or to go, may have had no time for it. */
 	for (int n = 1; n < TRIES && result == RESULT_TIMEOUT; n++) {
 		snapshot_free(in);
 		result = gather(&i, f);
 	}
+	if (result == RESULT_RETRY && strstr(f->text, "OOM ") != NULL)
+		result = gather_names(&i, f);
 	session_free(i.answers);
 	if (result != RESULT_OK && result != RESULT_TIMEOUT) {
 		snapshot_free(in);
@@ -211,90 +326,26 @@ inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
 	in->hides_waiters = true;
 	in->incomplete = result == RESULT_TIMEOUT;
 	if (in->incomplete && a->token == NULL)
-		add_unknown(in, ID_MUTE, mute);
+		add_unknown(in, ID_MUTE, "", mute);
+	if (a->token == NULL)
+		add_addresses(a, in, clients);
 	return snapshot_end(in, f);
 }
 
-/* ------------------------------------------------------------------ */
-/* Connections, by their names. */
-
-struct client {
-	int64_t number;
-	char text[LIMIT_NAME + 192];
-	const char *lock,
-	    *id; /* in it; as in a snapshot */
-};
-
-static bool
-is_netflock(const char *id)
-{
-	return strncmp(id, ID_NETFLOCK, strlen(ID_NETFLOCK)) == 0;
-}
-
-/* "netflock/ID/NAME", "NAME-lock" or "NAME-lock-ID"; false if it is none. */
-static bool
-split(struct client *c)
-{
-	char *at = c->text, *next;
-
-	if (is_netflock(at)) {
-		at = strchr(at + strlen(ID_NETFLOCK), '/');
-		c->id = c->text;
-		c->lock = at != NULL ? at + 1 : "";
-	} else {
-		/* A lock may be called "a-lock-b". */
-		for (next = strstr(at, "-lock"); next != NULL;
-		     next = strstr(at + 1, "-lock"))
-			at = next;
-		c->id = at + 1;
-		c->lock = c->text;
-		if (at[0] != '-' ||
-		    (at[5] != '\0' && (at[5] != '-' ||
-					  strspn(at + 6, "0123456789abcdef") !=
-					      TOKEN_SIZE - 1 ||
-					  at[5 + TOKEN_SIZE] != '\0')))
-			return false;
-	}
-	if (at != NULL)
-		*at = '\0';
-	return *c->lock != '\0';
-}
-
-/* The next connection of a lock in what CLIENT LIST says, a line for each. */
-static bool
-next_client(const char **at, struct client *c)
-{
-	while (**at != '\0') {
-		const char *line = *at, *name = strstr(line, " name=");
-		size_t len = strcspn(line, "\n");
-
-		*at = line + len + (line[len] != '\0');
-		if (name == NULL || name > line + len)
-			continue;
-		name += strlen(" name=");
-		snprintf(c->text, sizeof(c->text), "%.*s",
-		    (int)strcspn(name, " \n"), name);
-		/* "id=12 ..." */
-		number_leading(
-		    line + strcspn(line, "=") + 1, LIMIT_NUMBER, &c->number);
-		if (split(c))
-			return true;
-	}
-	return false;
-}
-
 static enum result
-list_clients(struct operator *a, struct reply **r, struct failure *f)
-{
-	static const char *const argv[] = { "CLIENT", "LIST" };
-	struct session_request q = { .argc = 2, .argv = argv };
-
-	return walk_call(a, &q, r, f);
-}
-
-static enum result
-end_client(struct operator *a, const struct client *c, int64_t *count,
+inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
     struct failure *f)
+{
+	(void)waiters;
+	return describe(a, name, NULL, in, f);
+}
+
+/* ------------------------------------------------------------------ */
+/* Taking it away. */
+
+static enum result
+end_client(struct operator *a, const struct portalocker_client *c,
+    int64_t *count, struct failure *f)
 {
 	char number[24];
 	const char *const argv[] = { "CLIENT", "KILL", "ID", number };
@@ -309,14 +360,12 @@ end_client(struct operator *a, const struct client *c, int64_t *count,
 	return result;
 }
 
-/* ------------------------------------------------------------------ */
-/* Taking it away. */
-
 /* A netflock keeps the lock until its command has ended. */
 static enum result
 tell(struct operator *a, struct operator_removal *removal, struct failure *f)
 {
-	struct inquiry i = { .a = a, .name = removal->name };
+	struct inquiry i = { .a = a, .name = removal->name,
+		.ignores_answers = !removal->release };
 	struct portalocker_ping *p = &i.ping;
 	enum result result;
 
@@ -324,7 +373,8 @@ tell(struct operator *a, struct operator_removal *removal, struct failure *f)
 	    removal->release ? "release" : "reset");
 	/* Who gives it back may want to have it again at once. */
 	p->number = removal->release ? INT32_MAX : 1;
-	snprintf(p->id, sizeof(p->id), "%s", removal->id + strlen(ID_NETFLOCK));
+	snprintf(p->id, sizeof(p->id), "%s",
+	    removal->id + strlen(PORTALOCKER_ID_NETFLOCK));
 	if (removal->by != NULL)
 		snprintf(p->by, sizeof(p->by),
 		    removal->why != NULL ? " by %s (%s)" : " by %s",
@@ -344,13 +394,13 @@ tell(struct operator *a, struct operator_removal *removal, struct failure *f)
  * are TOLD instead.
  */
 static bool
-is_meant(
-    const struct client *c, const struct operator_removal *removal, bool told)
+is_meant(const struct portalocker_client *c,
+    const struct operator_removal *removal, bool told)
 {
 	if (strcmp(c->lock, removal->name) != 0)
 		return false;
 	return strcmp(removal->id, ID_MUTE) == 0
-		   ? !told || !is_netflock(c->id)
+		   ? !told || !portalocker_clients_is_netflock(c->id)
 		   : strcmp(c->id, removal->id) == 0;
 }
 
@@ -358,16 +408,17 @@ static enum result
 reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 {
 	bool told = !removal->now;
-	struct client c;
+	struct portalocker_client c;
 	struct reply *r;
 	const char *at;
 	enum result result;
 
-	if (told && is_netflock(removal->id))
+	if (told && portalocker_clients_is_netflock(removal->id))
 		return tell(a, removal, f);
 	removal->now = true;
-	result = list_clients(a, &r, f);
-	for (at = reply_text(r); result == RESULT_OK && next_client(&at, &c);)
+	result = list_clients(a, ALL_CLIENTS, &r, f);
+	for (at = reply_text(r);
+	     result == RESULT_OK && portalocker_clients_next(&at, &c);)
 		if (is_meant(&c, removal, told))
 			result = end_client(a, &c, &removal->count, f);
 	reply_free(r);
@@ -383,18 +434,18 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 static enum result
 list(struct operator *a, struct operator_walk *walk, struct failure *f)
 {
-	struct client c;
+	struct portalocker_client c;
 	struct snapshot lock;
 	struct reply *r;
 	const char *at;
-	enum result result = list_clients(a, &r, f);
+	enum result result = list_clients(a, ALL_CLIENTS, &r, f);
 
-	for (at = reply_text(r);
-	     result == RESULT_OK && !walk->done && next_client(&at, &c);) {
+	for (at = reply_text(r); result == RESULT_OK && !walk->done &&
+	     portalocker_clients_next(&at, &c);) {
 		if (!seen_add(walk->seen, c.lock, strlen(c.lock)))
 			continue;
 		a->deadline = deadline_now() + a->io_ns;
-		result = inspect(a, c.lock, walk->waiters, &lock, f);
+		result = describe(a, c.lock, r, &lock, f);
 		if (result != RESULT_OK)
 			break;
 		if (lock.holder_count > 0 || lock.waiting > 0)

@@ -74,6 +74,16 @@ const struct key_kind key_kind_python_redis_lock = { .key = "lock:",
 	.is_token = is_python_redis_lock_token,
 	.poll_ms = 100 };
 
+/* Of the protocol netflock.  That of a shared lock is plain text. */
+static bool
+is_record(const char *text)
+{
+	int end = 0;
+
+	(void)sscanf(text, "2 %*[a-z] %*[0-9] %*[0-9.] %*[0-9.] %n", &end);
+	return end > 0;
+}
+
 bool
 key_kind_is_data(const struct key_kind *kind, const char *name,
     const struct snapshot_text *value, bool expires)
@@ -86,8 +96,8 @@ key_kind_is_data(const struct key_kind *kind, const char *name,
 		return false;
 	if (!expires && (is_number || kind->always_expires))
 		return true;
-	return is_json || is_binary(value) || value->len == 0 ||
-	       value->len >= TOKEN_ROOM;
+	return is_json || is_binary(value) || is_record(text) ||
+	       value->len == 0 || value->len >= TOKEN_ROOM;
 }
 
 bool

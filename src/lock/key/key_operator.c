@@ -168,6 +168,7 @@ visit(struct operator *a, struct operator_walk *walk, const struct reply *key,
 	const struct key_kind *kind = a->backend->kind;
 	size_t prefix = strlen(kind->key), len = reply_length(key) - prefix;
 	const char *name = reply_text(key);
+	bool is_native = key_is_native(name);
 	struct key_reply reply;
 	struct snapshot lock;
 	enum result result;
@@ -176,7 +177,8 @@ visit(struct operator *a, struct operator_walk *walk, const struct reply *key,
 		return RESULT_OK;
 	name += prefix;
 	if (strlen(name) != len || len > LIMIT_NAME) {
-		skip(walk, name, len, OPERATOR_SKIP_NAME);
+		if (!is_native)
+			skip(walk, name, len, OPERATOR_SKIP_NAME);
 		return RESULT_OK;
 	}
 	if (seen_has(walk->seen, name, len))
@@ -185,8 +187,7 @@ visit(struct operator *a, struct operator_walk *walk, const struct reply *key,
 	result = fetch(a, name, &reply, f);
 	if (result != RESULT_OK || reply.verdict == KEY_FREE)
 		return result;
-	if (!is_generated(kind, name, &reply) &&
-	    key_is_native(reply_text(key)))
+	if (!is_generated(kind, name, &reply) && is_native)
 		return RESULT_OK;
 	if (reply.verdict == KEY_WRONG_TYPE || reply.data) {
 		skip(walk, name, len, OPERATOR_SKIP_DATA);

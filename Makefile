@@ -25,7 +25,7 @@ recursive  := $(if $(findstring n,$(firstword -$(MAKEFLAGS))),,+)
 make        = $(MAKE)
 B          := build$(if $(VARIANT),/$(VARIANT))
 OPS        := acquire renew release reset pause roster enlist inspect migrate \
-              key_acquire key_renew key_release key_inspect portalocker_look
+              key_acquire key_renew key_release key_inspect key_peek portalocker_look
 
 # "prefix" is the GNU spelling of PREFIX.  It counts only on the command line, where PREFIX outranks it.
 ifeq ($(origin prefix),$(filter-out $(origin PREFIX),command line))

@@ -133,7 +133,7 @@ struct lock_backend {
 };
 
 extern const struct lock_backend lock_netflock, lock_none, lock_file,
-    lock_quorum, lock_redis_py;
+    lock_quorum, lock_redis_py, lock_portalocker;
 
 /* All that --protocol knows, the default first; NULL ends them. */
 extern const struct lock_backend *const lock_backends[];

@@ -5,16 +5,15 @@
 #include <string.h>
 
 #include "base/message.h"
+#include "cmd/call/cmd.h"
 #include "cmd/call/query.h"
 #include "lock/advice.h"
 #include "lock/connection.h"
 #include "lock/key/key.h"
+#include "lock/key/key_peek.h"
 #include "lock/native/netflock.h"
 #include "lock/native/record.h"
-#include "lock/walk.h"
 #include "options/table.h"
-
-#define KEYS 3
 
 struct stored_lock {
 	const struct lock_backend *backend; /* NULL: the key has no lock */
@@ -41,6 +40,13 @@ read_key_lock(const char *key, struct snapshot_text value)
 	return lock;
 }
 
+/* The field lists the sharers' limits, each after a comma (protocol.md). */
+static bool
+has_sharers(const struct record *record)
+{
+	return memchr(record->shared.data, ',', record->shared.len) != NULL;
+}
+
 static struct stored_lock
 read_lock(const char *prefix, const char *key, struct snapshot_text value)
 {
@@ -55,7 +61,7 @@ read_lock(const char *prefix, const char *key, struct snapshot_text value)
 	snprintf(lock.name, sizeof(lock.name), "%.*s", (int)(end - start),
 	    key + start);
 	if (record_parse(&record, value) &&
-	    (!record_is_released(&record) || record.shared.len > 0))
+	    (!record_is_released(&record) || has_sharers(&record)))
 		lock.backend = &lock_netflock;
 	return lock;
 }
@@ -70,30 +76,14 @@ suggest(const struct query *q, const char *typed, const struct stored_lock *l)
 
 	text_format(&options, " --protocol %s", l->backend->name);
 	if (l->backend == &lock_netflock &&
-	    strcmp(q->prefix, usual_prefix) != 0)
-		text_format(&options, " --prefix %s", q->prefix);
+	    strcmp(q->prefix, usual_prefix) != 0) {
+		text_put(&options, " --prefix");
+		advice_add_word(&options, q->prefix, "PREFIX");
+	}
 	server.lock_options = options.data;
 	message_say(MESSAGE_WARNING, typed, "a %s lock is in use; see '%s'",
 	    l->backend->name, advice_command(call, &server, "status", l->name));
 	text_free(&options);
-}
-
-/* The caller frees the reply, which is NULL after a failure. */
-static struct reply *
-get(struct operator* server, char (*keys)[NETFLOCK_KEY], size_t count)
-{
-	const char *argv[1 + KEYS] = { count > 1 ? "MGET" : "GET" };
-	struct session_request request = {
-		.kind = SESSION_ASK, .argc = 1 + count, .argv = argv
-	};
-	struct failure ignored;
-	struct reply *reply;
-
-	for (size_t i = 0; i < count; i++)
-		argv[1 + i] = keys[i];
-	server->deadline = deadline_now() + server->io_ns;
-	(void)walk_call(server, &request, &reply, &ignored);
-	return reply;
 }
 
 /* As opposed to a file lock or a quorum, which have no single server. */
@@ -108,42 +98,56 @@ is_protocol(const struct lock_backend *backend)
 }
 
 static struct snapshot_text
-value_of(const struct reply *r)
+value_of(const struct key_peek *peek, size_t i)
 {
-	return record_text(reply_kind(r) == REPLY_TEXT ? r : NULL);
+	const struct key_peek_value *value = &peek->values[i];
+
+	return (struct snapshot_text){ value->data, value->len };
 }
 
-int
+/* The key of a netflock lock is also the name of a channel. */
+static struct stored_lock
+read_channel_lock(const char *name, const struct key_peek *peek)
+{
+	struct stored_lock lock = { 0 };
+	struct record record;
+
+	snprintf(lock.name, sizeof(lock.name), "%s", name);
+	if (peek->has_subscribers && cmd_name_fits(&lock_portalocker, name) &&
+	    !record_parse(&record, value_of(peek, 0)))
+		lock.backend = &lock_portalocker;
+	return lock;
+}
+
+struct protocols_found
 protocols_suggest(
     struct operator* server, const struct query *q, const char *name)
 {
-	char keys[KEYS][NETFLOCK_KEY];
-	struct reply *all;
-	int count = 0;
+	char prefixed[NETFLOCK_KEY], native[NETFLOCK_KEY];
+	const char *const keys[KEY_PEEK_KEYS] = { name, prefixed, native };
+	struct key_peek peek;
+	struct protocols_found found = { 0 };
 
 	if (!is_protocol(server->backend))
-		return 0;
-	snprintf(keys[0], NETFLOCK_KEY, "%s", name);
-	snprintf(keys[1], NETFLOCK_KEY, "%s%s", key_kind_python_redis_lock.key,
-	    name);
-	snprintf(keys[2], NETFLOCK_KEY, "%s:{%s}", q->prefix, name);
-	all = get(server, keys, KEYS);
-	for (size_t i = 0; i < KEYS; i++) {
-		struct reply *one = reply_kind(all) == REPLY_ERROR
-					? get(server, &keys[i], 1)
-					: NULL;
-		const struct reply *r = one != NULL ? one : reply_at(all, i);
+		return found;
+	snprintf(prefixed, sizeof(prefixed), "%s%s",
+	    key_kind_python_redis_lock.key, name);
+	snprintf(native, sizeof(native), "%s:{%s}", q->prefix, name);
+	peek = key_peek(server, name, keys);
+	for (size_t i = 0; i <= KEY_PEEK_KEYS; i++) {
 		struct stored_lock lock =
-		    read_lock(q->prefix, keys[i], value_of(r));
+		    i < KEY_PEEK_KEYS
+			? read_lock(q->prefix, keys[i], value_of(&peek, i))
+			: read_channel_lock(name, &peek);
 		bool is_typed = lock.backend == server->backend &&
 				strcmp(lock.name, name) == 0;
 
 		if (lock.backend != NULL && lock.name[0] != '\0' && !is_typed) {
 			suggest(q, name, &lock);
-			count++;
+			found.has_lock = true;
 		}
-		reply_free(one);
 	}
-	reply_free(all);
-	return count;
+	found.cannot_list =
+	    peek.lacks_scan && server->backend != &lock_portalocker;
+	return found;
 }

@@ -1,20 +1,26 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The lock that a name has under another --protocol, or whose key was typed for
- * its name.  portalocker has no keys, so its locks are not found.
+ * its name.
  */
 #ifndef PROTOCOLS_H
 #define PROTOCOLS_H
 
+#include <stdbool.h>
+
 struct operator;
 struct query;
 
+struct protocols_found {
+	bool has_lock;
+	bool cannot_list; /* the server would deny operator_list() */
+};
+
 /*
- * Print the call that shows each such lock of NAME, and return how many there
- * are.  One MGET reads the keys, unless a cluster or an ACL refuses that.  A
- * failure is not reported.
+ * Print the call that shows each such lock of NAME.  What the user may not read
+ * is left out, and a failure is not reported.
  */
-int protocols_suggest(
+struct protocols_found protocols_suggest(
     struct operator* server, const struct query *q, const char *name);
 
 #endif

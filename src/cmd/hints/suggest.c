@@ -25,29 +25,32 @@ struct search {
 	struct suggest *request;
 	const struct lookup *lookup;
 	struct candidates candidates;
+	struct protocols_found protocols;
 	bool is_job; /* the typed name itself */
 };
 
 struct suggest
 suggest_begin(const struct query *q)
 {
-	bool is_read =
-	    !q->json && message_plain() && options_hint_on_terminal();
+	bool is_read = !q->json && message_plain();
 
-	return (struct suggest){ .query = is_read ? q : NULL };
+	return (struct suggest){ .query = is_read ? q : NULL,
+		.on_terminal = options_hint_on_terminal() };
 }
 
 static bool
 is_answered(const struct suggest *s)
 {
-	return s != NULL && s->query != NULL;
+	return s != NULL && s->query != NULL &&
+	       (s->on_terminal || !(s->is_check || s->wants_runs));
 }
 
 void
 suggest_note(struct suggest *s, const char *name)
 {
 	if (is_answered(s))
-		text_add(&s->names, name, strlen(name) + 1);
+		text_add(s->on_terminal ? &s->names : &s->free_names, name,
+		    strlen(name) + 1);
 }
 
 void
@@ -60,7 +63,7 @@ suggest_note_free(struct suggest *s, const char *name)
 void
 suggest_see_name(struct suggest *s, const char *name, bool in_use)
 {
-	if (is_answered(s))
+	if (is_answered(s) && s->on_terminal)
 		text_format(&s->locks, "%c%s%c", in_use ? '+' : '-', name, 0);
 }
 
@@ -198,7 +201,7 @@ search_all(struct search *s)
 {
 	const struct text *locks = &s->request->locks;
 
-	if (!s->lookup->server->walked)
+	if (!s->lookup->server->walked && !s->protocols.cannot_list)
 		walk_all(s);
 	for (size_t at = 0; at < locks->len && !locks->failed;
 	     at += strlen(locks->data + at) + 1)
@@ -239,7 +242,8 @@ answer(struct suggest *request, const struct lookup *lookup, const char *name)
 		    .typed = name, .resolved = resolve(name, path) } };
 	struct text meant = { 0 };
 
-	if (protocols_suggest(lookup->server, request->query, name) > 0)
+	s.protocols = protocols_suggest(lookup->server, request->query, name);
+	if (s.protocols.has_lock)
 		return;
 	gather(&s);
 	candidates_describe(&s.candidates, &meant);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The answer to a name that leads to no lock: what was probably meant.  Only a
- * terminal gets it.  It changes neither a lock nor the exit status, and a
- * lookup that is denied or takes too long is not reported.
+ * The answer to a name that leads to no lock: what was probably meant.  Without
+ * a terminal, only a lock of another protocol is named.  It changes neither a
+ * lock nor the exit status, and a lookup that is denied or takes too long is
+ * not reported.
  *
  * A call walks over the keys only once.  So a walk for its own purpose must
  * read summaries, and pass on what it finds.
@@ -23,8 +24,11 @@ struct query;
 struct snapshot;
 
 struct suggest {
-	bool wants_runs; /* set by the caller: explain why a lock has none */
+	/* Set by the caller.  With either, only a terminal gets an answer. */
+	bool wants_runs; /* explain why a lock has none */
+	bool is_check;	 /* monitors read the output */
 
+	bool on_terminal;
 	const struct query *query; /* NULL: nobody gets an answer */
 	struct text names;	   /* each ends with a NUL */
 	struct text free_names;	   /* the same */

@@ -40,6 +40,7 @@ list_once(struct operator *server, const struct query *q,
 		.width = print_width(q->caller) };
 	size_t skipped[OPERATOR_SKIPS] = { 0 };
 
+	unknown.is_check = scope_is_check(scope_of(mode));
 	if (status_list_print(server, &l, skipped, &f) != RESULT_OK)
 		l.status = cmd_fail(NULL, &f);
 	else

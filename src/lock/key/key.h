@@ -11,6 +11,7 @@
  *     key.c           the backend for one server
  *     quorum*.c       the backend for several servers (quorum.h)
  *     key_operator.c  status, reset and listing, for both
+ *     key_peek.c      a look at the keys of several protocols, for a hint
  */
 #ifndef KEY_H
 #define KEY_H
@@ -35,8 +36,8 @@ extern const struct key_kind key_kind_redis_py, key_kind_redilock,
 
 /*
  * Whether the VALUE of the lock NAME looks like data, and so is never printed:
- * JSON, binary, empty, longer than any token, or a number unless it EXPIRES.  A
- * NUL follows its bytes.
+ * JSON, binary, empty, longer than any token, a record of the protocol netflock,
+ * or a number unless it EXPIRES.  A NUL follows its bytes.
  */
 bool key_kind_is_data(const struct key_kind *kind, const char *name,
     const struct snapshot_text *value, bool expires);

@@ -5,6 +5,7 @@
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
 load ../common
 load ../by_hand
+load ../rights
 load ../suggested
 
 UUID=0cc175b9c0f1b6a831c399e269772661
@@ -65,27 +66,72 @@ assert_leads_to() {
 	$R SET "$lock" $UUID
 	ask status "${AT[@]}" "$lock"
 	assert_leads_to "$lock"
+	netflock acquire --url "$URL" --prefix 'a;b' --ttl 1h job
+	try status --url "$URL" --prefix 'a;b' 'a;b:{job}'
+	assert_leads_to job
 }
 
-@test "that takes one request and no scan, and a script causes neither" {
+@test "without a terminal, status and reset give the hint too, except in output that programs read" {
+	local command
 	$R SET "$lock" $UUID
 	$R CONFIG RESETSTAT
+	for command in status reset; do
+		try $command "$lock"
+		assert_said other-protocol protocol=redis-py
+	done
+	assert_equal "$(calls scan)" ''
+	for command in 'status '{-q,--json,--check,'--max-age 1h',--names,--prometheus,'--log json'} 'reset -q' history; do
+		try $command "$lock"
+		[[ $stderr != *redis-py* ]] || fail "$command: $stderr"
+	done
+}
+
+@test "each documented user gets the hints that it may read, and no denial" {
+	local user command asked expected words
+	[ -n "$($R EVAL 'return redis.acl_check_cmd and 1' 0)" ] || skip 'a script cannot check its permissions'
+	$R SET "lock:$lock" $UUID
+	hold "$lock" --protocol portalocker
+	while read -r user command asked expected; do
+		mapfile -t words < <(rule "$user")
+		$R "${words[@]}"
+		$R ACL LOG RESET
+		NETFLOCK_URL=unix://$user:PASSWORD@$SERVER_DIR/s try "$command" --protocol "$asked" "$lock"
+		assert_equal "$(sed -n 's/.*: a \(.*\) lock is in use.*/\1/p' <<<"$stderr")" "$expected" "for $user"
+		NETFLOCK_URL=unix://$user:PASSWORD@$SERVER_DIR/s ask "$command" --protocol "$asked" unknown
+		assert_equal "$($R ACL LOG)" '' "for $user"
+	done <<-END
+		nf-status status netflock portalocker
+		nf-reset reset netflock portalocker
+		nf-python status redis-py python-redis-lock
+	END
+	release_holder
+}
+
+@test "the hint fetches no large value" {
+	$R SETRANGE "$lock" 2000000 x
+	$R SET "lock:$lock" $UUID
+	$R CONFIG RESETSTAT
 	try status "$lock"
-	assert_stderr ''
-	assert_equal "$(calls mget)" ''
-	ask status "$lock"
-	assert_said other-protocol protocol=redis-py
-	assert_equal "$(calls mget):$(calls scan)" 1:
+	assert_said_only other-protocol protocol=python-redis-lock
+	assert_between "$($R INFO stats | sed -nE 's/^total_net_output_bytes:([0-9]+).*/\1/p')" 1 20000 bytes
 }
 
 @test "an application's data and a released lock are not called locks in use" {
+	local shared
 	$R SET "$lock" '{"user": 7}'
 	$R RPUSH "lock:$lock" item
 	ask status "$lock"
 	refute_said other-protocol
-	netflock job true
-	ask reset --protocol redis-py job
-	refute_said other-protocol
+	$R FLUSHALL
+	for shared in '' --shared; do
+		netflock $shared "$lock" true
+		try status --protocol redis-py "$lock"
+		assert_stderr ''
+	done
+	hold "$lock" --shared
+	try status "netflock:{$lock}"
+	assert_said_only other-protocol lock="netflock:{$lock}" protocol=netflock
+	release_holder
 }
 
 @test "a key that the user may not read hides no other key" {
@@ -115,12 +161,13 @@ assert_leads_to() {
 	for prefix in netflock lock; do
 		netflock --prefix $prefix --schedule '* * * * *' job true
 		netflock --prefix $prefix --pause 1h job
+		netflock --prefix $prefix --shared job2 true
 	done
 	for protocol in redis-py redilock python-redis-lock; do
 		for command in 'status --names' 'reset-all --force'; do
 			try $command -v --protocol $protocol --match '*'
 			assert_status 0
-			[[ $output$stderr != *'{job}'* ]] || fail "$command with $protocol: $output$stderr"
+			[[ $output$stderr != *'{job'* ]] || fail "$command with $protocol: $output$stderr"
 		done
 	done
 	for key in $($R KEYS '*:freed:*'); do

@@ -11,8 +11,7 @@ load released
 setup() {
 	crontab_setup
 	use_release_with_clock
-	DAY=2
-	export lock PATH=$PWD/bin:$PATH
+	export lock WITH_HOSTNAME DAY=2 PATH=$PWD/bin:$PATH
 	mkdir bin
 	# "netflock" is the program that "old" or "new" has chosen.
 	printf '#!/bin/sh\nexec "$NETFLOCK" "$@"\n' >bin/netflock
@@ -23,9 +22,8 @@ setup() {
 
 # The job is the script FILES, and each of its runs has the next night.
 write_job() { printf '%s\n' "$@" >FILES; }
-next_night() { clock $((DAY += 1)) 03:15; }
 run_job() {
-	next_night
+	clock $((DAY += 1)) 03:15
 	run sh FILES 3>&- 4>&-
 }
 # assert_results OLD NEW: the job's status and its last line of output, with each program.
@@ -73,7 +71,6 @@ CHECK='netflock status -q --check'
 }
 
 @test "hosts in different zones name one in the schedule" {
-	export WITH_HOSTNAME
 	write_job 'TZ=Etc/GMT-1 "$WITH_HOSTNAME" a netflock -E 0 --schedule "15 * * * *" $lock true' \
 		'"$WITH_HOSTNAME" b netflock -E 0 --schedule "15 * * * *" $lock true' "$CHECK"
 	old run_job
@@ -166,11 +163,15 @@ END='kill -TERM $PID'
 	assert_step 's/netflock/& --kill-all/' stopped assert_fates
 }
 
-@test "a detached step keeps the descriptor" {
+@test "under a descriptor, a step keeps it, and a script in the background starts a service with setsid -f" {
 	write_job 'exec 9>file; netflock --name $lock 9' 'setsid work 9>&- & wait'
 	assert_fates stopped left
 	finds "grep '[0-9]>&-' FILES"
 	assert_step 's/ 9>&-//' keeps assert_fates
+	write_job 'trap "" INT QUIT; exec 9>file; netflock --name $lock 9' 'setsid work 9>&- & cat gate'
+	END='netflock reset $lock'
+	assert_fates left stopped
+	assert_step 's/setsid work 9>&- &/setsid -f work 9>\&-;/' left assert_fates
 }
 
 @test "a job passes the status of timeout on" {

@@ -132,7 +132,7 @@ CHECK='netflock status -q --check'
 	assert_step 's/&>log/>log 2>\&1/' '1 $'
 }
 
-# assert_fates OLD NEW: after $END, "work" is stopped, or it has left the job, or it keeps the lock.
+# assert_fates OLD NEW: after $END or else TERM, "work" is stopped, or it has left the job, or it keeps the lock.
 assert_fates() {
 	local side
 	for side in old new; do
@@ -140,7 +140,7 @@ assert_fates() {
 		$side background setsid env --default-signal sh FILES
 		wait_until test -s pid
 		wait_for_survey
-		eval "$END"
+		eval "${END:-kill $PID}"
 		finish
 		if [ "$1" = keeps ]; then try -w "$(stretch 1000)ms" "$lock" true; else try -w "$PATIENCE" "$lock" true; fi
 		if process_gone "$(<pid)"; then fate=stopped; elif [ "$status" = 0 ]; then fate=left; else fate=keeps; fi
@@ -151,7 +151,6 @@ assert_fates() {
 		shift
 	done
 }
-END='kill -TERM $PID'
 
 @test "a service is started with setsid -f, and a detached step is stopped with --kill-all" {
 	write_job "exec netflock \$lock -c 'nohup work >log 2>&1 & cat gate'"
@@ -160,6 +159,7 @@ END='kill -TERM $PID'
 	assert_step 's/nohup\(.*\) &/setsid -f\1;/' left assert_fates
 	write_job "exec netflock \$lock -c 'setsid work; true'"
 	assert_fates stopped keeps
+	finds 'grep -w -e nohup -e setsid -e sudo FILES'
 	assert_step 's/netflock/& --kill-all/' stopped assert_fates
 }
 

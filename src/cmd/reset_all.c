@@ -16,9 +16,11 @@
 #include "base/error/failure.h"
 #include "base/message.h"
 #include "base/text/seen.h"
+#include "cmd/outlook.h"
 #include "cmd/print/print.h"
 #include "cmd/call/query.h"
 #include "cmd/revoke.h"
+#include "lock/connection.h"
 #include "options/options.h"
 #include "run/workload/signals.h"
 
@@ -31,6 +33,7 @@ struct sweep {
 	struct signals signals;
 	struct operator walker; /* walks, while ... */
 	struct revoke revoke;	/* ... this one has a connection of its own */
+	struct outlook outlook; /* of the last walk */
 	struct seen *holders; /* those that the first walk found */
 	size_t total, done, untouched, gone;
 	size_t skipped[OPERATOR_SKIPS]; /* by the first walk */
@@ -102,6 +105,27 @@ was_there(
 	return seen_has(s->holders, s->key.data, s->key.len);
 }
 
+/* For the question: a dry run, of which only the outlook is kept. */
+static void
+foresee(struct sweep *s, const struct snapshot *lock)
+{
+	s->revoke.terms.dry_run = true;
+	s->result = revoke_lock(&s->revoke, lock, &s->f);
+	s->revoke.terms.dry_run = false;
+	text_empty(&s->revoke.out);
+	if (s->result == RESULT_BUSY)
+		s->result = RESULT_OK;
+}
+
+/* Such a lock has no holder that could be reset. */
+static void
+note_forgotten(struct sweep *s, const struct snapshot *lock)
+{
+	if (snapshot_state(lock) == SNAPSHOT_FORGOTTEN)
+		outlook_add_obstacle(
+		    &s->outlook, OUTLOOK_FORGOTTEN, AS_NAME(lock));
+}
+
 /* The first walk. */
 static bool
 count(void *arg, const struct snapshot *lock)
@@ -110,6 +134,7 @@ count(void *arg, const struct snapshot *lock)
 
 	if (!cmd_matches(s->query->match, lock->name, lock->name_len))
 		return true;
+	note_forgotten(s, lock);
 	if (!can_be_reset(s, lock)) {
 		if (snapshot_state(lock) == SNAPSHOT_BROKEN) {
 			hide_progress(s);
@@ -127,8 +152,10 @@ count(void *arg, const struct snapshot *lock)
 	}
 	s->total++;
 	show_progress(s, true);
+	if (s->asks)
+		foresee(s, lock);
 	if (!s->key.failed && !seen_failed(s->holders))
-		return true;
+		return s->result == RESULT_OK;
 	failure_set(&s->f, STATUS_OS, "out of memory");
 	s->result = RESULT_FAILED;
 	return false;
@@ -152,8 +179,10 @@ take(void *arg, const struct snapshot *lock)
 	struct sweep *s = arg;
 	bool along = seen_has(s->revoke.also_lost, lock->name, lock->name_len);
 
-	if (!cmd_matches(s->query->match, lock->name, lock->name_len) ||
-	    (!can_be_reset(s, lock) && !along))
+	if (!cmd_matches(s->query->match, lock->name, lock->name_len))
+		return true;
+	note_forgotten(s, lock);
+	if (!can_be_reset(s, lock) && !along)
 		return true;
 	s->result = revoke_lock(&s->revoke, lock, &s->f);
 	/* ALONG: perhaps it was freed with another lock of its holder. */
@@ -188,6 +217,11 @@ walk(struct sweep *s, bool (*found)(void *, const struct snapshot *))
 		.skipped = found == count ? count_skipped : NULL };
 	enum result result;
 
+	/* Only with the waiters does a walk show who is connected. */
+	if (found == take || s->asks)
+		w.waiters = REVOKE_WAITERS;
+	outlook_end(&s->outlook);
+	s->outlook = outlook_begin(s->query->server->backend);
 	s->result = RESULT_OK;
 	/* Without a terminal there is no progress to show. */
 	s->progress_at = isatty(STDERR_FILENO) ? deadline_now() + PROGRESS_AFTER
@@ -202,14 +236,17 @@ walk(struct sweep *s, bool (*found)(void *, const struct snapshot *))
 static void
 ask(const struct sweep *s)
 {
-	struct text where = { .len = 0 };
+	struct text outlook = { 0 }, where = { .len = 0 };
 
+	outlook_write(&s->outlook, OUTLOOK_QUESTION, &outlook);
 	print_server(&where, s->query->server->url);
-	fprintf(stderr, "reset %zu lock%s on '%s'%s? [y/N] ", s->total,
-	    s->total == 1 ? "" : "s", text_string(&where),
+	fprintf(stderr, "%sreset %zu lock%s on '%s'%s? [y/N] ",
+	    text_string(&outlook), s->total, s->total == 1 ? "" : "s",
+	    text_string(&where),
 	    s->revoke.terms.now
 		? " at once, while their holders may still be running"
 		      : "");
+	text_free(&outlook);
 	text_free(&where);
 	fflush(stderr);
 }
@@ -264,6 +301,25 @@ confirmed(const struct sweep *s)
 	return n > 0 && (line[0] == 'y' || line[0] == 'Y');
 }
 
+static void
+put_totals(struct sweep *s)
+{
+	struct text *out = &s->revoke.out;
+
+	if (s->total == 0)
+		text_put(out, "no locks to reset");
+	else
+		text_format(out, "%s %zu of %zu lock%s",
+		    s->revoke.terms.dry_run ? "would reset" : "reset", s->done,
+		    s->total, s->total == 1 ? "" : "s");
+	if (s->gone > 0)
+		text_format(out, ", %zu already released", s->gone);
+	if (s->untouched > 0)
+		text_format(
+		    out, ", %zu skipped because of a new holder", s->untouched);
+	text_put(out, "\n");
+}
+
 static int
 conclude(struct sweep *s, enum result result)
 {
@@ -288,22 +344,12 @@ conclude(struct sweep *s, enum result result)
 	}
 	if (result != RESULT_OK)
 		return s->f.status;
-	if (s->query->quiet)
-		return s->refused;
-	if (s->total == 0)
-		text_put(&s->revoke.out, "no locks to reset");
-	else
-		text_format(&s->revoke.out, "%s %zu of %zu lock%s",
-		    s->revoke.terms.dry_run ? "would reset" : "reset",
-		    s->done, s->total,
-		    plural);
-	if (s->gone > 0)
-		text_format(
-		    &s->revoke.out, ", %zu already released", s->gone);
-	if (s->untouched > 0)
-		text_format(&s->revoke.out,
-		    ", %zu skipped because of a new holder", s->untouched);
-	text_put(&s->revoke.out, "\n");
+	if (s->revoke.terms.dry_run)
+		outlook_write(&s->outlook, OUTLOOK_PREVIEW, &s->revoke.out);
+	else if (!s->query->quiet)
+		outlook_write(&s->outlook, OUTLOOK_RESULT, &s->revoke.out);
+	if (!s->query->quiet)
+		put_totals(s);
 	s->status = s->refused;
 	print_out(&s->revoke.out, &s->status);
 	return s->status;
@@ -364,6 +410,7 @@ cmd_reset_all(const struct options *o)
 	cmd_ignore_write_signals();
 	s.revoke.chosen = was_there;
 	s.revoke.arg = &s;
+	s.revoke.outlook = &s.outlook;
 	s.holders = seen_new(true);
 	status = revoke_begin(&s.revoke);
 	if (status == STATUS_OK)
@@ -372,8 +419,11 @@ cmd_reset_all(const struct options *o)
 		message_error(NULL, "out of memory");
 		status = STATUS_OS;
 	}
+	/* The permissions for a reset do not cover the history. */
+	s.walker.no_runs = s.revoke.server.no_runs = true;
 	if (status == STATUS_OK)
 		status = sweep(&s);
+	outlook_end(&s.outlook);
 	operator_close(&s.walker);
 	seen_free(s.holders);
 	revoke_end(&s.revoke);

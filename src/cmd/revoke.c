@@ -16,13 +16,13 @@
 #include "lock/advice.h"
 #include "lock/token.h"
 #include "cmd/call/cmd.h"
+#include "cmd/outlook.h"
 #include "cmd/print/print.h"
 #include "cmd/call/query.h"
 #include "cmd/print/state.h"
 #include "options/options.h"
 
 #define RETIRE_WAIT_MS 60000
-#define WAITERS_AT_A_TIME 500
 #define KEPT_SIZE (LIMIT_SURVIVORS + 48)
 #define TOKEN_SHOWN 64 /* the rest of a suggested call needs room, too */
 #define FIRST_PAUSE (10 * DEADLINE_MS)
@@ -186,6 +186,21 @@ refuse_unproven(const struct revoke *r, const struct snapshot *lock,
 	return RESULT_BUSY;
 }
 
+/* Note why the locks of H stay busy.  OTHERWISE: if H shows no reason. */
+static void
+note_obstacle(struct revoke *r, const struct snapshot *lock,
+    const struct snapshot_holder *h, enum outlook_obstacle otherwise)
+{
+	enum outlook_obstacle why = outlook_obstacle(lock, h, r->terms.now);
+	struct snapshot_text name;
+
+	if (why == OUTLOOK_NONE)
+		why = otherwise;
+	outlook_add_obstacle(r->outlook, why, AS_NAME(lock));
+	for (size_t at = 0; snapshot_name(&h->names, &at, &name);)
+		outlook_add_obstacle(r->outlook, why, name);
+}
+
 static enum result
 take_from(struct revoke *r, const struct snapshot *lock,
     const struct snapshot_holder *h, struct failure *f)
@@ -207,6 +222,7 @@ take_from(struct revoke *r, const struct snapshot *lock,
 		return refuse_unproven(r, lock, h, f);
 	if (r->terms.dry_run && !h->foreign) {
 		put_dry(&r->out, lock, h);
+		note_obstacle(r, lock, h, OUTLOOK_NONE);
 		r->taken++;
 		return RESULT_OK;
 	}
@@ -229,6 +245,9 @@ take_from(struct revoke *r, const struct snapshot *lock,
 		}
 		return RESULT_OK;
 	}
+	/* A second reset of a lock that was lost with another one is no news. */
+	if (!removal.now && !seen_has(r->also_lost, lock->name, lock->name_len))
+		note_obstacle(r, lock, h, OUTLOOK_NONE);
 	remember_others(r, lock, &h->names);
 	put_taken(&r->out, lock, h);
 	put_when(&r->out, r->terms.waiters && r->query->token == NULL ? 0
@@ -243,52 +262,156 @@ take_from(struct revoke *r, const struct snapshot *lock,
 
 /* --waiters: before the lock is taken, or the first of them would get it. */
 static enum result
-send_home(struct revoke *r, const struct snapshot *lock, struct failure *f)
+send_home(
+    struct revoke *r, const char *name, int64_t *count, struct failure *f)
 {
-	struct operator_removal removal = { .name = lock->name,
+	struct operator_removal removal = { .name = name,
 		.id = "-",
 		.by = r->by,
 		.why = r->terms.reason,
-		.waiters = WAITERS_AT_A_TIME };
+		.waiters = REVOKE_WAITERS };
+	enum result result;
+
+	do {
+		result = operator_reset(&r->server, &removal, f);
+		if (result == RESULT_OK)
+			*count += removal.home;
+	} while (result == RESULT_OK && removal.home == REVOKE_WAITERS);
+	return result;
+}
+
+static void
+put_cancelled(struct revoke *r, const char *name, int64_t count)
+{
+	if (count == 0)
+		return;
+	PRINT(&r->out, AS_TEXT(name), ": ");
+	text_format(&r->out, "%" PRId64 " waiter%s %s\n", count,
+	    count == 1 ? "" : "s",
+	    r->terms.dry_run ? "would be cancelled" : "cancelled");
+}
+
+/* Whether the call cancels the waiters of the lock NAME. */
+static bool
+cancels(const struct revoke *r, const char *name)
+{
+	const struct query *q = r->query;
+	bool is_meant =
+	    q->name_count == 0 && cmd_matches(q->match, name, strlen(name));
+
+	for (size_t i = 0; i < q->name_count; i++)
+		is_meant |= strcmp(q->names[i], name) == 0;
+	return r->terms.waiters && is_meant;
+}
+
+/* Add the present waiters of NAME.  A failure must not prevent the reset. */
+static void
+count_waiters(struct revoke *r, const char *name)
+{
+	struct failure f = { .status = STATUS_INTERNAL };
+	struct snapshot lock;
+
+	if (operator_inspect(&r->server, name, REVOKE_WAITERS, &lock, &f) !=
+	    RESULT_OK) {
+		r->outlook->has_hidden = true;
+		return;
+	}
+	outlook_add_waiters(r->outlook, &lock, cancels(r, name));
+	snapshot_free(&lock);
+}
+
+/* H is about to lose its other locks too, so their waiters are next. */
+static enum result
+prepare_others(struct revoke *r, const struct snapshot *lock,
+    const struct snapshot_holder *h, struct failure *f)
+{
+	struct snapshot_text other;
+	char name[LIMIT_NAME + 1];
+
+	for (size_t at = 0; snapshot_name(&h->names, &at, &other);) {
+		enum result result = RESULT_OK;
+		int64_t count = 0;
+
+		if (cmd_equal(other, lock->name) ||
+		    seen_has(r->also_lost, other.data, other.len) ||
+		    !copy(name, sizeof(name), other))
+			continue;
+		if (!r->terms.dry_run && cancels(r, name))
+			result = send_home(r, name, &count, f);
+		put_cancelled(r, name, count);
+		if (result != RESULT_OK)
+			return result;
+		if (r->outlook != NULL)
+			count_waiters(r, name);
+	}
+	return RESULT_OK;
+}
+
+static bool
+is_chosen(const struct revoke *r, const struct snapshot *lock,
+    const struct snapshot_holder *h)
+{
+	return r->chosen == NULL || r->chosen(r->arg, lock, h);
+}
+
+static bool
+has_revocable_holder(const struct revoke *r, const struct snapshot *lock)
+{
+	for (size_t i = 0; i < lock->holder_count; i++) {
+		const struct snapshot_holder *h = &lock->holders[i];
+
+		if (!h->foreign && !h->unproven && is_chosen(r, lock, h))
+			return true;
+	}
+	return false;
+}
+
+/* Cancel or count the waiters, before the first of them can get the lock. */
+static enum result
+prepare_waiters(
+    struct revoke *r, const struct snapshot *lock, struct failure *f)
+{
 	enum result result = RESULT_OK;
 
+	if (r->outlook != NULL &&
+	    (r->terms.waiters || has_revocable_holder(r, lock)))
+		outlook_add_waiters(r->outlook, lock, r->terms.waiters);
+	if (!r->terms.waiters || lock->waiting == 0)
+		return RESULT_OK;
 	if (r->terms.dry_run)
 		r->sent_home = lock->waiting;
 	else
-		do {
-			result = operator_reset(&r->server, &removal, f);
-			if (result == RESULT_OK)
-				r->sent_home += removal.home;
-		} while (
-		    result == RESULT_OK && removal.home == WAITERS_AT_A_TIME);
-	if (r->sent_home > 0) {
-		PRINT(&r->out, AS_NAME(lock), ": ");
-		text_format(&r->out, "%" PRId64 " waiter%s %s\n",
-		    r->sent_home, r->sent_home == 1 ? "" : "s",
-		    r->terms.dry_run ? "would be cancelled" : "cancelled");
-	}
+		result = send_home(r, lock->name, &r->sent_home, f);
+	put_cancelled(r, lock->name, r->sent_home);
 	return result;
 }
 
 enum result
 revoke_lock(struct revoke *r, const struct snapshot *lock, struct failure *f)
 {
-	enum result result = RESULT_OK, one;
+	enum result result, one;
 
 	r->taken = 0;
 	r->gone = 0;
 	r->sent_home = 0;
-	if (r->terms.waiters && lock->waiting > 0)
-		result = send_home(r, lock, f);
+	result = prepare_waiters(r, lock, f);
 	for (size_t i = 0; i < lock->holder_count; i++) {
 		const struct snapshot_holder *h = &lock->holders[i];
 
 		if (result != RESULT_OK && result != RESULT_BUSY)
 			break;
-		if (came_since(r, lock, h) ||
-		    (r->chosen != NULL && !r->chosen(r->arg, lock, h)))
+		if (came_since(r, lock, h))
 			continue;
-		one = take_from(r, lock, h, f);
+		if (!is_chosen(r, lock, h)) {
+			outlook_add_obstacle(
+			    r->outlook, OUTLOOK_OTHER_HOLDER, AS_NAME(lock));
+			continue;
+		}
+		one = prepare_others(r, lock, h, f);
+		if (one == RESULT_OK)
+			one = take_from(r, lock, h, f);
+		if (one == RESULT_BUSY)
+			note_obstacle(r, lock, h, OUTLOOK_REFUSED);
 		if (one != RESULT_OK)
 			result = one;
 	}
@@ -297,6 +420,8 @@ revoke_lock(struct revoke *r, const struct snapshot *lock, struct failure *f)
 		text_format(&r->out,
 		    "%" PRId64 " more to reset: run this again\n",
 		    lock->holder_total - (int64_t)lock->holder_count);
+		outlook_add_obstacle(
+		    r->outlook, OUTLOOK_OTHER_HOLDER, AS_NAME(lock));
 	}
 	return result;
 }

@@ -18,10 +18,13 @@
 
 struct failure;
 struct options;
+struct outlook;
 struct query;
 struct seen;
 struct snapshot;
 struct snapshot_holder;
+
+#define REVOKE_WAITERS 500 /* one request lists or cancels so many */
 
 /* How locks are taken away. */
 struct revoke_terms {
@@ -36,13 +39,14 @@ struct revoke_terms {
 struct revoke_terms revoke_terms(const struct options *o);
 
 struct revoke {
-	/* filled by the caller; the last two may be zeroed */
+	/* filled by the caller; the last three may be zeroed */
 	const struct query *query;
 	struct revoke_terms terms;
 	/* Whether a holder is to lose the lock; NULL: each does. */
 	bool (*chosen)(void *arg, const struct snapshot *lock,
 	    const struct snapshot_holder *h);
 	void *arg;
+	struct outlook *outlook; /* gets what follows from each reset */
 
 	struct operator server;
 	int64_t began;	 /* deadline_now() */

@@ -33,7 +33,7 @@ lock_state() { netflock status --json "$1" | "$TESTS/tools/status_schema.py" 0.s
 	put_locks 2 job
 	try reset-all --force
 	assert_status 0
-	assert_equal "$(grep -c '' <<<"$output")" 4 "lines of '$output'"
+	assert_equal "$(grep -c '' <<<"$output")" 5 "lines of '$output'"
 	local name
 	for name in job00000 job00001; do
 		assert_answered taken lock=$name holder="ops@db3 pid 4711 (pg_dump)" when=@free-when-ended what=command 'time~59m5[0-9]s|1h'
@@ -67,6 +67,38 @@ lock_state() { netflock status --json "$1" | "$TESTS/tools/status_schema.py" 0.s
 	finish "$first"
 	finish "$HOLDER"
 	[ ! -e "$BATS_TEST_TMPDIR/wrong" ]
+}
+
+@test "the preview, the question and the result count the waiters and name the locks that stay busy" {
+	local outlook
+	hold "$lock" --with other
+	background "$NETFLOCK" --with other "$lock" true
+	wait_for_waiters 1
+	netflock acquire -t 1h lease
+	put_locks 1 gone
+	outlook="1 lock stays busy .no process to stop; .* --now.: lease\s+1 lock may stay busy .*--now.: gone00000\s+1 waiter will start .use --waiters"
+	wait_until eval 'netflock status --json "$lock" | grep -vq "\"connected\":false"'
+	try reset-all --dry-run -q
+	assert_output_matches "${outlook//\\s/[[:space:]]}"
+	run on_terminal "expect:$outlook" 'expect:y/N' 'send:y\n' "expect:$outlook" -- "$NETFLOCK" reset-all
+	assert_status 0
+	finish "$HOLDER"
+}
+
+@test "--waiters --now starts no waiter of a holder's other lock" {
+	local name waiters=()
+	hold "$lock" --with other
+	for name in "$lock" other; do
+		background "$NETFLOCK" "$name" true
+		waiters+=("$PID")
+		lock=$name wait_for_waiters 1
+	done
+	try reset-all --force --waiters --now
+	for name in "${waiters[@]}"; do
+		finish "$name"
+		assert_status 75
+	done
+	finish "$HOLDER"
 }
 
 @test "--dry-run changes nothing, and asks nothing" {
@@ -207,7 +239,7 @@ prompt_until() { # FILE
 	local out=$BATS_TEST_TMPDIR/all
 	netflock reset-all --dry-run >"$out"
 	assert_matches "$(tail -1 "$out")" "^$(answer would-reset count=40000 locks="40000 locks")$"
-	assert_equal "$(wc -l <"$out")" 40001
+	assert_equal "$(wc -l <"$out")" 40002
 }
 
 @test "what is no lock does not stop it, and is left alone" {

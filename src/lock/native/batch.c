@@ -228,8 +228,8 @@ look_closely(struct batch *b, const struct script *script, struct failure *f)
 		*v++ = b->most;
 		*v++ = b->walk->runs != NULL || b->server->summaries
 			   ? NETFLOCK_JOB_RUNS(b->server)
-		       : b->walk->waiters > 0 ? "1"
-					      : "0";
+		       : b->walk->waiters > 0 && !b->server->no_runs ? "1"
+								     : "0";
 		if (migrate)
 			*v++ = script_inspect.name;
 	}

@@ -362,6 +362,7 @@ static const struct call waits[] = {
 	{ .name = NULL },
 };
 
+#define BUSY(advice, name) "1 lock stays busy (" ANY advice "): " name "\n"
 #define QUESTION(locks) "reset " locks " on '/nonexistent/socket'"
 
 static const struct call sweeps[] = {
@@ -378,20 +379,21 @@ static const struct call sweeps[] = {
 	{ .name = "holders that have gone or come since the count are told apart",
 	    .words = "reset-all --force", .locks = { &held_a, &held_b },
 	    .events = { { .on = "list", .nth = 2, .lock = LOCK("b", HELD(.token = TEXT("t2"))) }, { .on = "reset a", .lock = &free_a } },
-	    .out = "a: skipped" ANY "\nreset 0 of 2 locks, 1 already released, 1 skipped because of a new holder\n" },
+	    .out = "a: skipped" ANY "\n" BUSY("again", "b") "reset 0 of 2 locks, 1 already released, 1 skipped because of a new holder\n" },
 	{ .name = "a new holder with the same token keeps the lock, and all skipped keys are counted",
 	    .words = "reset-all --force", .locks = { &held_a }, .skipped = { "b", "c" },
 	    .events = { { .on = "list", .nth = 2, .lock = LOCK("a", HELD(.id = TEXT("i2"))) } },
-	    .out = "reset 0 of 1 lock, 1 skipped because of a new holder\n", .err = "netflock: skipped 2 matching keys: 2 with data\n" },
+	    .out = BUSY("again", "a") "reset 0 of 1 lock, 1 skipped because of a new holder\n",
+	    .err = "netflock: skipped 2 matching keys: 2 with data\n" },
 	{ .name = "a holder of one lock keeps another that it gets later",
 	    .words = "reset-all --force", .locks = { &held_a },
-	    .events = { { .on = "list", .nth = 2, .lock = &held_b } }, .out = TAKEN("a") "reset 1 of 1 lock" ANY "\n" },
+	    .events = { { .on = "list", .nth = 2, .lock = &held_b } }, .out = TAKEN("a") BUSY("again", "b") "reset 1 of 1 lock" ANY "\n" },
 	{ .name = "a lock that was freed together with another counts as reset",
 	    .words = "reset-all --force", .locks = { &a_with_b, &b_with_a },
 	    .events = { { .on = "reset a", .lock = &free_b } }, .out = ANY "\nreset 2 of 2 locks\n" },
 	{ .name = "a lock that cannot be taken is reported, and the others are reset",
 	    .words = "reset-all --force", .locks = { LOCK("a", HELD(.foreign = true)), &held_b },
-	    .status = 75, .out = TAKEN("b") "reset 1 of 2 locks\n", .err = "netflock: a: it is foreign\n" },
+	    .status = 75, .out = TAKEN("b") BUSY("yourself", "a") "reset 1 of 2 locks\n", .err = "netflock: a: it is foreign\n" },
 	{ .name = "-q keeps that status",
 	    .words = "reset-all --force -q", .locks = { LOCK("a", HELD(.foreign = true)), &held_b }, .status = 75 },
 	{ .name = "a dry run asks only about foreign holders",
@@ -400,8 +402,26 @@ static const struct call sweeps[] = {
 		HOLDER("4", RESET_BY_ANN))), LOCK("b", HELD(.foreign = true)) }, .status = 75,
 	    .out = "a: 2 waiters would be cancelled\na: held by ops@db3 pid 4711 for 0s (pg_dump)\na: held by token t2\n"
 		   "a: kept by --min-hold for 20s after ops@db3 pid 4711 (pg_dump)\na: revoked by ops@db3 pid 4711 for 5s (pg_dump)\n"
-		   "would reset 1 of 2 locks\n", .err = "netflock: b: it is foreign\n",
+		   BUSY("--now", "a") BUSY("yourself", "b") "would reset 1 of 2 locks\n", .err = "netflock: b: it is foreign\n",
 	    .requests = "list exact\nlist exact\nreset b id=i1 token=t1 dry signed\n" },
+	{ .name = "a dry run names each kind of lock that stays busy",
+	    .words = "reset-all --dry-run",
+	    .locks = { LOCK("a", HOLDERS(HOLDER("1", .kind = SNAPSHOT_LEASE), HOLDER("2", .kind = SNAPSHOT_LEASE)), .holder_total = 1),
+		LOCK("b", HELD(PROGRAM), .incomplete = true), LOCK("c", HELD(.unproven = true), .waiting = 1), LOCK("d", .hold_ms = 1) },
+	    .status = 78, .err = "netflock: c: not deleted" ANY "\n",
+	    .out = LINES BUSY("--now", "a") "1 lock may stay busy (holder does not answer; use --now): b\n"
+		   BUSY("--token", "c") BUSY("again", "a") BUSY("forgot", "d") "would reset 2 of 3 locks\n" },
+	{ .name = "with --now none does",
+	    .words = "reset-all --dry-run --now", .locks = { LOCK("a", HELD(.kind = SNAPSHOT_LEASE)) }, .out = "a: held by " ANY "\nwould reset 1 of 1 lock\n" },
+	{ .name = "a waiter without a connection is not promised to start",
+	    .words = "reset-all --dry-run", .locks = { LOCK("a", HELD(), WAITERS(WAITER(), WAITER(.live = false))) },
+	    .out = ANY "\n1 waiter will start, and 1 waiter without a connection may start (" ANY "\nwould reset 1 of 1 lock\n" },
+	{ .name = "waiters that the server does not know are not counted as none",
+	    .words = "reset-all --force", .locks = { LOCK("a", HELD(), .hides_waiters = true) },
+	    .out = TAKEN("a") "an unknown number of waiters will start " ANY "\nreset 1 of 1 lock\n" },
+	{ .name = "the question counts the waiters that --waiters cancels",
+	    .words = "reset-all --waiters", .to = CALL_TERMINAL, .input = "n\n", .locks = { LOCK("a", HELD(), .waiting = 2) }, .status = 1,
+	    .out = "2 waiters will be cancelled\n" QUESTION("1 lock") "? [y/N] netflock: nothing was reset\n", .requests = "list exact\n" },
 	{ .name = "a quiet dry run still lists the holders",
 	    .words = "reset-all --dry-run -q", .locks = { &held_a }, .out = "a: held by " ANY "\n" },
 	{ .name = "Y confirms, and the question warns of --now",

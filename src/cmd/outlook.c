@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: MIT */
+#include "cmd/outlook.h"
+
+#include <inttypes.h>
+
+#include "base/text/seen.h"
+#include "cmd/print/print.h"
+#include "lock/backend.h"
+
+#define FEW_NAMES 10
+
+static const struct {
+	const char *advice;
+	bool is_uncertain;
+} obstacles[OUTLOOK_OBSTACLES] = {
+	[OUTLOOK_LEASE] = { .advice = "no process to stop; wait for the lease, "
+				      "or use --now" },
+	[OUTLOOK_STOPPING] = { .advice = "already reset, but not stopped yet; "
+					 "wait, or use --now" },
+	[OUTLOOK_DISCONNECTED] = { .advice = "holder not connected; wait for "
+					     "the lease, or use --now",
+	    .is_uncertain = true },
+	[OUTLOOK_SILENT] = { .advice = "holder does not answer; use --now",
+	    .is_uncertain = true },
+	[OUTLOOK_FOREIGN] = { .advice = "held by another program; stop it "
+					"yourself" },
+	[OUTLOOK_UNPROVEN] = { .advice = "no generated token; reset it by "
+					 "name, with --token" },
+	[OUTLOOK_REFUSED] = { .advice = "the reset was refused" },
+	[OUTLOOK_OTHER_HOLDER] = { .advice = "another holder; run this again" },
+	[OUTLOOK_FORGOTTEN] = { .advice = "the server is waiting for a holder "
+					  "that it forgot" },
+};
+
+enum outlook_obstacle
+outlook_obstacle(
+    const struct snapshot *lock, const struct snapshot_holder *h, bool now)
+{
+	bool runs = h->state == SNAPSHOT_HELD || h->state == SNAPSHOT_REVOKED;
+
+	if (h->foreign)
+		return OUTLOOK_FOREIGN;
+	if (h->unproven)
+		return OUTLOOK_UNPROVEN;
+	if (now || !runs)
+		return OUTLOOK_NONE;
+	if (h->kind == SNAPSHOT_PROGRAM)
+		return lock->incomplete ? OUTLOOK_SILENT : OUTLOOK_NONE;
+	if (h->kind == SNAPSHOT_LEASE)
+		return OUTLOOK_LEASE;
+	if (h->state == SNAPSHOT_REVOKED)
+		return OUTLOOK_STOPPING;
+	return h->live ? OUTLOOK_NONE : OUTLOOK_DISCONNECTED;
+}
+
+struct outlook
+outlook_begin(const struct lock_backend *backend)
+{
+	struct seen *counted = seen_new(true);
+
+	return (
+	    struct outlook){ .can_cancel = (backend->can & LOCK_HAS_QUEUE) != 0,
+		.counted = counted,
+		.failed = counted == NULL };
+}
+
+/* Whether KEY has not been counted before.  This frees it. */
+static bool
+is_new(struct outlook *o, struct text *key)
+{
+	bool added;
+
+	o->failed |= key->failed;
+	added = !o->failed && seen_add(o->counted, key->data, key->len);
+	o->failed |= seen_failed(o->counted);
+	text_free(key);
+	return added;
+}
+
+void
+outlook_add_obstacle(
+    struct outlook *o, enum outlook_obstacle why, struct snapshot_text name)
+{
+	struct outlook_group *group;
+	struct text key = { 0 };
+
+	if (o == NULL || why == OUTLOOK_NONE)
+		return;
+	group = &o->busy[why];
+	PRINT(&key, obstacles[why].advice, "\n", name);
+	if (!is_new(o, &key))
+		return;
+	PRINT(&group->names, group->count > 0 ? ", " : "", name);
+	o->failed |= group->names.failed;
+	if (++group->count <= FEW_NAMES)
+		group->short_len = group->names.len;
+}
+
+/* A waiter for several locks is in the queue of each. */
+static bool
+is_new_waiter(struct outlook *o, const struct snapshot_waiter *w)
+{
+	struct text key = { 0 };
+
+	if (w->names.count == 0)
+		return true;
+	PRINT(&key, "waiter\n", w->token, "\n", w->owner.host, "\n",
+	    w->owner.pid);
+	return is_new(o, &key);
+}
+
+void
+outlook_add_waiters(
+    struct outlook *o, const struct snapshot *lock, bool cancelled)
+{
+	int64_t *count = cancelled ? &o->cancelled : &o->starting;
+	struct text key = { 0 };
+
+	o->has_hidden |= lock->hides_waiters;
+	if (lock->waiting == 0)
+		return;
+	PRINT(&key, "queue\n", AS_NAME(lock));
+	if (!is_new(o, &key))
+		return;
+	*count += lock->waiting - (int64_t)lock->waiter_count;
+	for (size_t i = 0; i < lock->waiter_count; i++) {
+		if (!is_new_waiter(o, &lock->waiters[i]))
+			continue;
+		if (cancelled || lock->waiters[i].live)
+			(*count)++;
+		else
+			o->disconnected++;
+	}
+}
+
+static void
+put_group(struct text *out, const struct outlook_group *group,
+    enum outlook_obstacle why, enum outlook_use use)
+{
+	bool is_cut = use != OUTLOOK_PREVIEW && group->count > FEW_NAMES;
+	const char *verb = group->count == 1 ? "stays" : "stay";
+
+	text_format(out, "%zu lock%s %s busy (%s): ", group->count,
+	    group->count == 1 ? "" : "s",
+	    obstacles[why].is_uncertain ? "may stay" : verb,
+	    obstacles[why].advice);
+	text_add(out, group->names.data,
+	    is_cut ? group->short_len : group->names.len);
+	if (is_cut)
+		text_format(out, " and %zu more", group->count - FEW_NAMES);
+	text_put(out, "\n");
+}
+
+static void
+put_count(struct text *out, int64_t count)
+{
+	text_format(out, "%" PRId64 " waiter%s", count, count == 1 ? "" : "s");
+}
+
+static void
+put_waiters(struct text *out, const struct outlook *o)
+{
+	if (o->starting > 0) {
+		text_put(out, o->has_hidden ? "at least " : "");
+		put_count(out, o->starting);
+		text_put(out, " will start");
+	} else if (o->disconnected == 0) {
+		text_put(out, "an unknown number of waiters will start");
+	}
+	if (o->disconnected > 0) {
+		text_put(out, o->starting > 0 ? ", and " : "");
+		put_count(out, o->disconnected);
+		text_put(out, " without a connection may start");
+	}
+	text_put(out, o->can_cancel
+			  ? " (use --waiters to cancel waiters)\n"
+			  : " (this kind of lock cannot cancel waiters)\n");
+}
+
+void
+outlook_write(const struct outlook *o, enum outlook_use use, struct text *out)
+{
+	out->failed |= o->failed;
+	if (o->failed)
+		return;
+	for (enum outlook_obstacle why = 0; why < OUTLOOK_OBSTACLES; why++) {
+		if (o->busy[why].count > 0)
+			put_group(out, &o->busy[why], why, use);
+	}
+	if (o->cancelled > 0 && use == OUTLOOK_QUESTION) {
+		put_count(out, o->cancelled);
+		text_put(out, " will be cancelled\n");
+	}
+	if (o->starting + o->disconnected > 0 || o->has_hidden)
+		put_waiters(out, o);
+}
+
+void
+outlook_end(struct outlook *o)
+{
+	for (size_t i = 0; i < OUTLOOK_OBSTACLES; i++)
+		text_free(&o->busy[i].names);
+	seen_free(o->counted);
+}

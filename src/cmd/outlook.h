@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * What follows from a reset: which locks stay busy, and how many waiters start.
+ *
+ * Steps of use: outlook_begin(); add obstacles and waiters, lock by lock;
+ * outlook_write(); outlook_end().  A lock or a waiter counts once, however
+ * often it is added.
+ */
+#ifndef OUTLOOK_H
+#define OUTLOOK_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/text/text.h"
+#include "lock/snapshot.h"
+
+struct lock_backend;
+struct seen;
+
+/* Why a reset does not free a lock by stopping its holder. */
+enum outlook_obstacle {
+	OUTLOOK_NONE,
+	OUTLOOK_LEASE,	      /* there is no process to stop */
+	OUTLOOK_STOPPING,     /* an earlier reset has not stopped it yet */
+	OUTLOOK_DISCONNECTED, /* its host may be gone */
+	OUTLOOK_SILENT,	      /* it is connected, but does not answer */
+	OUTLOOK_FOREIGN,      /* see struct snapshot_holder */
+	OUTLOOK_UNPROVEN,     /* ditto */
+	OUTLOOK_REFUSED,      /* for another reason, which has been reported */
+	OUTLOOK_OTHER_HOLDER, /* one that the reset has left out */
+	OUTLOOK_FORGOTTEN,    /* as SNAPSHOT_FORGOTTEN */
+	OUTLOOK_OBSTACLES
+};
+
+struct outlook {
+	bool can_cancel; /* --waiters is possible */
+	struct seen *counted;
+	struct outlook_group {
+		size_t count;
+		struct text names;
+		size_t short_len; /* of the first few names */
+	} busy[OUTLOOK_OBSTACLES];
+	int64_t starting, disconnected, cancelled; /* waiters */
+	bool has_hidden; /* there may be further waiters */
+	bool failed;	 /* out of memory */
+};
+
+/* What the text is for. */
+enum outlook_use {
+	OUTLOOK_PREVIEW,  /* it names all locks, the others only a few */
+	OUTLOOK_QUESTION, /* no lines about single locks precede it */
+	OUTLOOK_RESULT
+};
+
+/* For the holder H of LOCK.  NOW: the reset has --now.  A pure function. */
+enum outlook_obstacle outlook_obstacle(
+    const struct snapshot *lock, const struct snapshot_holder *h, bool now);
+
+struct outlook outlook_begin(const struct lock_backend *backend);
+/* O may be NULL. */
+void outlook_add_obstacle(
+    struct outlook *o, enum outlook_obstacle why, struct snapshot_text name);
+/* The waiters of LOCK will start, unless they are to be CANCELLED. */
+void outlook_add_waiters(
+    struct outlook *o, const struct snapshot *lock, bool cancelled);
+/* Append whole lines to OUT, or nothing if there is nothing to report. */
+void outlook_write(
+    const struct outlook *o, enum outlook_use use, struct text *out);
+void outlook_end(struct outlook *o);
+
+#endif

@@ -9,6 +9,7 @@
 #include "cmd/revoke.h"
 #include "cmd/selection.h"
 #include "cmd/health/view.h"
+#include "cmd/hints/busy_jobs.h"
 #include "cmd/hints/suggest.h"
 #include "options/options.h"
 
@@ -29,19 +30,46 @@ struct reset {
 	struct suggest unknown;
 };
 
-static void
-say_not_held(const struct query *q, const struct snapshot *lock)
+/* Whether NAME is that of a crontab.  If so, its jobs have been named. */
+static bool
+report_crontab(struct reset *reset, const char *name)
 {
+	struct revoke *r = &reset->revoke;
+	const struct busy_jobs_request request = { .server = &r->server,
+		.connection = r->query->server, .name = name,
+		.now = r->terms.now, .waiters = r->terms.waiters };
+
+	return r->query->token == NULL && !reset->retire &&
+	       busy_jobs_report(&request);
+}
+
+/* Returns the exit status. */
+static int
+say_not_held(struct reset *reset, const struct snapshot *lock)
+{
+	const struct query *q = reset->revoke.query;
+	const char *name = lock->name;
 	char call[ADVICE_SIZE];
 
-	if (lock->hold_ms > 0)
-		message_error(lock->name, "was not held: the server forgot the "
+	if (report_crontab(reset, name))
+		return CMD_NO;
+	if (snapshot_state(lock) == SNAPSHOT_FREE)
+		suggest_note(&reset->unknown, name);
+	if (q->token != NULL && snapshot_has_anonymous(lock))
+		return cmd_refuse_untold(name);
+	if (q->token != NULL)
+		message_error(name, "was not held%s by token '%s'",
+		    reset->revoke.terms.waiters ? " or waited for" : "",
+		    q->token);
+	else if (lock->hold_ms > 0)
+		message_error(name, "was not held: the server forgot the "
 		    "holder, and is waiting for it to renew");
-	else if (cmd_is_glob(lock->name))
-		message_error(lock->name, "was not held; for a pattern, use %s",
-		    cmd_advise_match(call, q->server, lock->name));
+	else if (cmd_is_glob(name))
+		message_error(name, "was not held; for a pattern, use %s",
+		    cmd_advise_match(call, q->server, name));
 	else
-		message_error(lock->name, "was not held");
+		message_error(name, "was not held");
+	return CMD_NO;
 }
 
 /* Returns the exit status for this name; F has it, too, if the server failed. */
@@ -53,8 +81,13 @@ reset_name(struct reset *reset, const char *name, struct failure *f)
 	int status = STATUS_OK;
 	enum result result = RESULT_OK;
 
-	if (operator_inspect(&r->server, name, 0, &lock, f) != RESULT_OK)
-		return f->status;
+	if (operator_inspect(&r->server, name, 0, &lock, f) != RESULT_OK) {
+		/* An ACL for the jobs of a crontab does not cover its name. */
+		if (f->status != STATUS_REFUSED || !report_crontab(reset, name))
+			return f->status;
+		f->status = STATUS_OK;
+		return CMD_NO;
+	}
 	if (lock.bad_key.len == 0)
 		result = revoke_lock(r, &lock, f);
 	if (lock.bad_key.len > 0) {
@@ -70,17 +103,7 @@ reset_name(struct reset *reset, const char *name, struct failure *f)
 		PRINT(&r->out, AS_NAME(&lock),
 		    ": reset together with another lock of its holder\n");
 	} else if (r->taken == 0 && r->sent_home == 0 && !reset->retire) {
-		status = CMD_NO;
-		if (snapshot_state(&lock) == SNAPSHOT_FREE && r->gone == 0)
-			suggest_note(&reset->unknown, name);
-		if (r->query->token != NULL && snapshot_has_anonymous(&lock))
-			status = cmd_refuse_untold(name);
-		else if (r->gone == 0 && r->query->token != NULL)
-			message_error(name, "was not held%s by token '%s'",
-			    r->terms.waiters ? " or waited for" : "",
-			    r->query->token);
-		else if (r->gone == 0)
-			say_not_held(r->query, &lock);
+		status = r->gone > 0 ? CMD_NO : say_not_held(reset, &lock);
 	}
 	snapshot_free(&lock);
 	return status;

@@ -124,6 +124,29 @@ MEANT="did you mean $CALL\?"
 	assert_status 76
 }
 
+@test "the call that reset suggests for a crontab stops its running jobs, and no other lock" {
+	local name='-s[h]op *' job holders=()
+	use_options --prefix app
+	printf '# netflock: %s\n0 0 29 2 * backup\n' a b idle >file
+	netflock "${AT[@]}" --crontab file -- "$name"
+	try reset "${AT[@]}" -- "$name"
+	assert_status 1
+	assert_stderr "netflock: $name: was not held: it is a crontab, and none of its jobs is running"
+	for job in a b other; do
+		hold "$name/$job" "${AT[@]}" --
+		holders+=("$HOLDER")
+	done
+	try reset "${AT[@]}" -- "$name"
+	assert_status 1
+	follow "to stop its jobs, use $CALL"
+	for job in 0 1; do
+		finish "${holders[job]}"
+		assert_status 76
+	done
+	release_holder
+	assert_status 0
+}
+
 @test "the calls that status and reset give for survivors free the lock" {
 	use_options --prefix app
 	leave_detached "$NETFLOCK" "${AT[@]}" "${LEASE[@]}" "$lock"

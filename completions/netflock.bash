@@ -231,7 +231,14 @@ _netflock_ask()
 	esac
 } 2>/dev/null
 
-# Names of the locks in use and, unless the subcommand needs a holder, of idle jobs.
+# Names of the crontabs, which only the metrics list.  One that they escape is left out.
+_netflock_crontabs()
+{
+	timeout 0.3 "$program" status --prometheus --match '*/' "${server[@]}" --connect-timeout 300ms |
+		LC_ALL=C sed -n 's/^netflock_crontab_hosts{crontab="\([^\]*\)"}.*/\1/p'
+} 2>/dev/null
+
+# Names of the locks in use and, unless the subcommand needs a holder, of idle jobs; of crontabs where one is taken.
 # One that looks like an option is offered only if $1 is not empty.  The lines of a name that
 # contains a newline are not names, so they are subtracted.
 _netflock_names()
@@ -240,6 +247,9 @@ _netflock_names()
 
 	case $word in release | renew | held | reset) [[ " ${words[*]} " == *' --retire '* ]] || all=() ;; esac
 	mapfile -t lines < <(LC_ALL=C comm -23 <(_netflock_ask "${all[@]}") <(_netflock_ask "${all[@]}" --match $'*\n*'))
+	if [[ ${lines[*]} == */* && $1 != value && ($word == status || $word == history || -n $only_names) ]]; then
+		mapfile -t -O "${#lines[@]}" lines < <(_netflock_crontabs)
+	fi
 	for name in "${lines[@]}"; do
 		[[ $name == "$begin"* && (-n $1 || $name != -*) ]] && offers+=("$name")
 	done

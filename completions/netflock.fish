@@ -100,6 +100,16 @@ function __netflock_ask
     end
 end
 
+# Names of the crontabs, where one is taken.  Only the metrics list them, and one that they escape is left out.
+function __netflock_crontabs
+    set -l found (__netflock_scan)
+    contains -- $found[1] status history crontab
+    or string match -qr -- '^--(pause|resume)(=|$)' (commandline -opc)
+    or return
+    timeout 0.3 netflock status --prometheus --match '*/' $found[3..] --connect-timeout 300ms 2>/dev/null |
+        string replace -rf -- '^netflock_crontab_hosts\{crontab="([^\x5c]*)"\}.*' '$1'
+end
+
 # Names of the locks in use and, unless the subcommand needs a holder, of idle jobs.
 # One that looks like an option is offered only with the argument "value" or after "--".
 function __netflock_names
@@ -111,6 +121,7 @@ function __netflock_names
     for line in (__netflock_ask $all --match \*\n\*)
         set -l at (contains -i -- $line $names); and set -e names[$at]
     end
+    test "$argv" != value; and string match -q -- '*/*' $names; and set -a names (__netflock_crontabs)
     # fish would insert a leading "~", control characters and invalid UTF-8 unescaped, and cut a name at a tab.
     set -l unsafe '^~|\p{C}'
     test "$argv" = value; or contains -- -- (commandline -opc); or set unsafe "^-|$unsafe"

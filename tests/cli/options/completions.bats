@@ -216,6 +216,23 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	in_every_shell
 }
 
+# bats test_tags=long
+@test "the name of a crontab is offered where one is taken" {
+	local words
+	printf '%s\n' '# netflock: job' '0 0 29 2 * true' >"$DOT/cron"
+	netflock --crontab "$DOT/cron" shop
+	netflock --prefix app --crontab "$DOT/cron" 'ship *'
+	netflock show/job true
+	for words in status history '--pause 2h' '--resume a' '--crontab file'; do
+		offers "netflock $words sho" shop shop/job show/job
+	done
+	for words in run acquire 'reset --retire' '--crontab file --with'; do
+		offers "netflock $words sho" shop/job show/job
+	done
+	completes 'netflock status --prefix app shi' 'netflock status --prefix app ship\ \*'
+	in_every_shell
+}
+
 @test "names of locks: from the server that the line names" {
 	hold nightly
 	local url=$NETFLOCK_URL

@@ -103,7 +103,7 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	    .needs = LOCK_HAS_MEMORY, .family = OPTIONS_REPETITION,
 	    .guards = true },
 	[OPTION_IF_UNREACHABLE] = { OPTIONS_RUNNING, NULL, "if-unreachable",
-	    "without a server: fail, wait, run (default: %s)",
+	    "fail, wait, run (default: %s; schedules retry)",
 	    TAKES("HOW", ACTION),
 	    CHOICES("fail", "wait", "run") },
 	[OPTION_FALLBACK] = { OPTIONS_RUNNING, NULL, "fallback",

@@ -111,7 +111,8 @@ print_overview(const struct options_form *run)
 static void
 print_all(const struct options_form *run)
 {
-	options_show_help(run);
+	options_show_own(run);
+	options_show_common(run);
 	puts("\nThe subcommands take some of these options, and their own:");
 	for (const struct options_form *c = options_form_next(run); c != NULL;
 	     c = options_form_next(c)) {
@@ -177,6 +178,15 @@ find_option(const struct options_form *forms, const char *word)
 	return options_table_spelled(word);
 }
 
+/* The example comes before the options that all subcommands share. */
+static void
+print_subcommand(const struct options_form *c)
+{
+	options_show_own(c);
+	print_example(c);
+	options_show_common(c);
+}
+
 static void
 print_form(const struct options_form *forms, const struct options_form *c,
     const char *word)
@@ -193,13 +203,14 @@ print_form(const struct options_form *forms, const struct options_form *c,
 	else if (all)
 		print_all(c);
 	else if (is_subcommand)
-		options_show_help(c);
+		print_subcommand(c);
 	else
 		print_main_options(c, forms);
 	if (options_table_has(c->options, OPTION_URL))
 		printf("\n%s%s", duration, connection);
 	print_statuses(c, is_subcommand ? c->options : c->help.main_options);
-	print_example(c);
+	if (word == NULL || all || !is_subcommand)
+		print_example(c);
 	printf("\nThe manual: man %s\n", c->help.manual);
 }
 

@@ -64,16 +64,29 @@ options_show_beyond(
 	}
 }
 
-void
-options_show_help(const struct options_form *form)
+static void
+show_groups(const struct options_form *form, enum options_group first,
+    enum options_group end)
 {
-	for (enum options_group g = OPTIONS_GETTING; g < OPTIONS_GROUPS; g++) {
+	for (enum options_group g = first; g < end; g++) {
 		if (has_group(form, g))
 			printf("\n%s:\n", options_titles[g]);
 		for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
 			if (is_in(form, id, g))
 				show_line(id, form->name);
 	}
+}
+
+void
+options_show_own(const struct options_form *form)
+{
+	show_groups(form, OPTIONS_GETTING, OPTIONS_CONNECTION);
+}
+
+void
+options_show_common(const struct options_form *form)
+{
+	show_groups(form, OPTIONS_CONNECTION, OPTIONS_GROUPS);
 }
 
 /* The first subcommand in which option ID means what it does in FORM. */

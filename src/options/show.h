@@ -11,8 +11,12 @@
 struct options;
 struct options_form;
 
-/* On stdout: the options of FORM under the titles of their groups. */
-void options_show_help(const struct options_form *form);
+/*
+ * On stdout, under the titles of their groups: the options of FORM that precede
+ * those of the connection, and the rest.
+ */
+void options_show_own(const struct options_form *form);
+void options_show_common(const struct options_form *form);
 /* Without titles: those in groups that OTHER does not have. */
 void options_show_beyond(
     const struct options_form *form, const struct options_form *other);

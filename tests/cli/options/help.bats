@@ -31,6 +31,15 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	assert_equal "$(netflock run --help all)" "$(netflock help run)"
 }
 
+@test "the help of a subcommand has its own options and its example before those of the connection" {
+	local word
+	for word in run status history reset reset-all acquire renew release held doctor; do
+		try "$word" --help
+		assert_equal "$(grep -E '^[A-Z][a-zA-Z ]*:$' <<<"$output" | grep -A 2 Example: | xargs)" "Example: Connection: Messages:" "$word"
+		assert_equal "$(netflock help "$word")" "$output"
+	done
+}
+
 @test "help explains a crontab and a pause, and their examples run" {
 	try help crontab
 	assert_status 0

@@ -116,6 +116,9 @@ outlook_add_waiters(
 	int64_t *count = cancelled ? &o->cancelled : &o->starting;
 	struct text key = { 0 };
 
+	/* A pause skips the scheduled waiters, but not the others. */
+	if (!cancelled && lock->schedule.pause.current)
+		count = &o->uncertain;
 	o->has_hidden |= lock->hides_waiters;
 	if (lock->waiting == 0)
 		return;
@@ -129,7 +132,7 @@ outlook_add_waiters(
 		if (cancelled || lock->waiters[i].live)
 			(*count)++;
 		else
-			o->disconnected++;
+			o->uncertain++;
 	}
 }
 
@@ -164,17 +167,17 @@ put_waiters(struct text *out, const struct outlook *o)
 		text_put(out, o->has_hidden ? "at least " : "");
 		put_count(out, o->starting);
 		text_put(out, " will start");
-	} else if (o->disconnected == 0) {
+	} else if (o->uncertain == 0) {
 		text_put(out, "an unknown number of waiters will start");
 	}
-	if (o->disconnected > 0) {
+	if (o->uncertain > 0) {
 		text_put(out, o->starting > 0 ? ", and " : "");
-		put_count(out, o->disconnected);
-		text_put(out, " without a connection may start");
+		put_count(out, o->uncertain);
+		text_put(out, " (not connected, or paused) may start");
 	}
 	text_put(out, o->can_cancel
-			  ? " (use --waiters to cancel waiters)\n"
-			  : " (this kind of lock cannot cancel waiters)\n");
+			  ? "; use --waiters to cancel waiters\n"
+			  : "; this kind of lock cannot cancel waiters\n");
 }
 
 void
@@ -191,7 +194,7 @@ outlook_write(const struct outlook *o, enum outlook_use use, struct text *out)
 		put_count(out, o->cancelled);
 		text_put(out, " will be cancelled\n");
 	}
-	if (o->starting + o->disconnected > 0 || o->has_hidden)
+	if (o->starting + o->uncertain > 0 || o->has_hidden)
 		put_waiters(out, o);
 }
 

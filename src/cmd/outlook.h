@@ -42,7 +42,7 @@ struct outlook {
 		struct text names;
 		size_t short_len; /* of the first few names */
 	} busy[OUTLOOK_OBSTACLES];
-	int64_t starting, disconnected, cancelled; /* waiters */
+	int64_t starting, uncertain, cancelled; /* waiters */
 	bool has_hidden; /* there may be further waiters */
 	bool failed;	 /* out of memory */
 };

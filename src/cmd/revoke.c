@@ -14,6 +14,7 @@
 #include "base/text/quote.h"
 #include "base/text/seen.h"
 #include "lock/advice.h"
+#include "lock/backend.h"
 #include "lock/token.h"
 #include "cmd/call/cmd.h"
 #include "cmd/outlook.h"
@@ -310,9 +311,12 @@ count_waiters(struct revoke *r, const char *name)
 {
 	struct failure f = { .status = STATUS_INTERNAL };
 	struct snapshot lock;
+	enum result result;
 
-	if (operator_inspect(&r->server, name, REVOKE_WAITERS, &lock, &f) !=
-	    RESULT_OK) {
+	r->server.summaries = true;
+	result = operator_inspect(&r->server, name, REVOKE_WAITERS, &lock, &f);
+	r->server.summaries = false;
+	if (result != RESULT_OK) {
 		r->outlook->has_hidden = true;
 		return;
 	}
@@ -366,6 +370,20 @@ has_revocable_holder(const struct revoke *r, const struct snapshot *lock)
 	return false;
 }
 
+static void
+note_waiters(struct revoke *r, const struct snapshot *lock)
+{
+	bool has_pauses = (r->server.backend->can & LOCK_HAS_MEMORY) != 0;
+
+	if (!r->terms.waiters && !has_revocable_holder(r, lock))
+		return;
+	/* A walk does not show whether the job is paused. */
+	if (!r->terms.waiters && lock->waiting > 0 && has_pauses)
+		count_waiters(r, lock->name);
+	else
+		outlook_add_waiters(r->outlook, lock, r->terms.waiters);
+}
+
 /* Cancel or count the waiters, before the first of them can get the lock. */
 static enum result
 prepare_waiters(
@@ -373,9 +391,8 @@ prepare_waiters(
 {
 	enum result result = RESULT_OK;
 
-	if (r->outlook != NULL &&
-	    (r->terms.waiters || has_revocable_holder(r, lock)))
-		outlook_add_waiters(r->outlook, lock, r->terms.waiters);
+	if (r->outlook != NULL)
+		note_waiters(r, lock);
 	if (!r->terms.waiters || lock->waiting == 0)
 		return RESULT_OK;
 	if (r->terms.dry_run)

@@ -102,6 +102,9 @@ read_plainly(struct batch *b, struct candidate *c)
 	b->bad |=
 	    netflock_snapshot_text(&c->in, c->name, text,
 		reply_integer(r[PARTS_QUEUE], 0), b->now_ms, &whole) == -1;
+	/* Only the script knows who is connected. */
+	if (b->walk->waiters > 0 && !b->bad)
+		whole &= c->in.holder_count == 0 && c->in.waiting == 0;
 	return whole && !b->bad;
 }
 
@@ -204,6 +207,14 @@ many(struct batch *b, struct session_batch *batch, struct failure *f)
 					     : result;
 }
 
+/* To describe the runs takes more than the plain reads. */
+static bool
+needs_script(const struct batch *b)
+{
+	return b->walk->runs != NULL ||
+	       (b->walk->waiters > 0 && !b->server->no_runs);
+}
+
 /* Look at the candidates whose text is not enough. */
 static enum result
 look_closely(struct batch *b, const struct script *script, struct failure *f)
@@ -228,8 +239,8 @@ look_closely(struct batch *b, const struct script *script, struct failure *f)
 		*v++ = b->most;
 		*v++ = b->walk->runs != NULL || b->server->summaries
 			   ? NETFLOCK_JOB_RUNS(b->server)
-		       : b->walk->waiters > 0 && !b->server->no_runs ? "1"
-								     : "0";
+		       : needs_script(b) ? "1"
+					 : "0";
 		if (migrate)
 			*v++ = script_inspect.name;
 	}
@@ -316,13 +327,6 @@ look_plainly(struct batch *b, struct failure *f)
 	return result;
 }
 
-/* To describe each waiter, or the runs, takes more than the plain reads. */
-static bool
-needs_script(const struct operator_walk *walk)
-{
-	return walk->runs != NULL || walk->waiters > 0;
-}
-
 enum result
 batch_flush(struct batch *b, struct failure *f)
 {
@@ -330,7 +334,7 @@ batch_flush(struct batch *b, struct failure *f)
 
 	if (b->walk->done)
 		b->count = 0;
-	if (b->count > 0 && !needs_script(b->walk))
+	if (b->count > 0 && !needs_script(b))
 		result = look_plainly(b, f);
 	if (result == RESULT_OK)
 		result = look_closely(b, &script_inspect, f);
@@ -356,7 +360,7 @@ batch_add(struct batch *b, const char *key, bool suspect, struct failure *f)
 	*(char *)mempcpy(c->keys[PARTS_MAIN], key, end + 1) = '\0';
 	c->key = key;
 	c->part = parts_find(key);
-	c->close = suspect || needs_script(b->walk);
+	c->close = suspect || needs_script(b);
 	c->in = (struct snapshot){ 0 };
 	return ++b->count < BATCH ? RESULT_OK : batch_flush(b, f);
 }

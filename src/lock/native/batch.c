@@ -15,6 +15,7 @@
 #include "lock/native/parts.h"
 #include "lock/native/record.h"
 #include "lock/native/zones.h"
+#include "lock/token.h"
 #include "lock/walk.h"
 #include "redis/session/session.h"
 
@@ -27,7 +28,7 @@ struct candidate {
 	enum parts_id part;
 	bool close; /* its text is not all there is to look at */
 	char name[LIMIT_NAME + 1], keys[READS][NETFLOCK_KEY];
-	char probe[NETFLOCK_KEY];
+	char probe[NETFLOCK_KEY], channel[NETFLOCK_KEY + TOKEN_SIZE];
 	struct snapshot in; /* from the plain reads, until it is reported */
 };
 
@@ -39,7 +40,7 @@ struct batch {
 	size_t count; /* of the candidates */
 	const char *argv[2 * READS * BATCH];
 	struct candidate *asked[BATCH];
-	size_t asked_count;	      /* while their histories are read */
+	size_t asked_count;	      /* in the second round of plain reads */
 	const struct script *script;  /* that ASKED were sent to */
 	struct reply *replies[READS]; /* so far, for one candidate */
 	char most[16];
@@ -102,10 +103,19 @@ read_plainly(struct batch *b, struct candidate *c)
 	b->bad |=
 	    netflock_snapshot_text(&c->in, c->name, text,
 		reply_integer(r[PARTS_QUEUE], 0), b->now_ms, &whole) == -1;
-	/* Only the script knows who is connected. */
-	if (b->walk->waiters > 0 && !b->bad)
-		whole &= c->in.holder_count == 0 && c->in.waiting == 0;
 	return whole && !b->bad;
+}
+
+/*
+ * A walk that lists waiters also shows who is connected.  That takes the script
+ * if there are waiters, or if the holder's channel may belong to another lock.
+ */
+static bool
+lacks_clients(const struct batch *b, const struct snapshot *in)
+{
+	bool has_names = in->holder_count > 0 && in->holders[0].names.count > 1;
+
+	return b->walk->waiters > 0 && (in->waiting > 0 || has_names);
 }
 
 /* Add the summary and the schedule.  Returns false if the history is needed. */
@@ -117,6 +127,15 @@ read_job(struct batch *b, struct candidate *c)
 	zones_apply(&c->in, record_text(b->replies[PARTS_ZONES]));
 	return netflock_snapshot_summary(&c->in, b->replies[PARTS_SUMMARY]) ||
 	       b->server->no_runs;
+}
+
+/* Whether a second round must read the history, or the holder's channel. */
+static bool
+needs_second_round(struct batch *b, struct candidate *c)
+{
+	if (b->server->summaries)
+		return !read_job(b, c) && !c->close;
+	return b->walk->waiters > 0 && c->in.holder_count > 0;
 }
 
 static void
@@ -132,8 +151,8 @@ take(void *arg, size_t i, struct reply *reply)
 		(void)session_stop_asking(b->server->session);
 		return;
 	}
-	c->close = c->close || !read_plainly(b, c);
-	if (!c->close && b->server->summaries && !read_job(b, c) && !c->close) {
+	c->close = c->close || !read_plainly(b, c) || lacks_clients(b, &c->in);
+	if (!c->close && needs_second_round(b, c)) {
 		b->asked[b->asked_count++] = c;
 	} else {
 		if (!c->close)
@@ -155,6 +174,17 @@ take_history(void *arg, size_t i, struct reply *reply)
 		netflock_snapshot_history(&c->in, reply);
 		report_lock(b, c, &c->in);
 	}
+	reply_free(reply);
+}
+
+static void
+take_subscribers(void *arg, size_t i, struct reply *reply)
+{
+	struct batch *b = arg;
+	struct candidate *c = b->asked[i];
+
+	c->in.holders[0].live = reply_integer(reply_at(reply, 1), 0) > 0;
+	report_lock(b, c, &c->in);
 	reply_free(reply);
 }
 
@@ -276,6 +306,28 @@ look_at_histories(struct batch *b, struct failure *f)
 	return many(b, &batch, f);
 }
 
+static enum result
+look_at_channels(struct batch *b, struct failure *f)
+{
+	const char **v = b->argv;
+	struct session_batch batch = { .kind = SESSION_ASK,
+		.argc = 3,
+		.count = b->asked_count,
+		.each = take_subscribers };
+
+	for (size_t i = 0; i < batch.count; i++) {
+		struct candidate *c = b->asked[i];
+		struct snapshot_text id = c->in.holders[0].id;
+
+		snprintf(c->channel, sizeof(c->channel), "%s:%.*s",
+		    c->keys[PARTS_MAIN], (int)id.len, id.data);
+		*v++ = "PUBSUB";
+		*v++ = "NUMSUB";
+		*v++ = c->channel;
+	}
+	return many(b, &batch, f);
+}
+
 static void
 take_time(void *arg, size_t i, struct reply *reply)
 {
@@ -321,7 +373,8 @@ look_plainly(struct batch *b, struct failure *f)
 	result = many(b, &batch, f);
 	free_replies(b);
 	if (result == RESULT_OK)
-		result = look_at_histories(b, f);
+		result = b->server->summaries ? look_at_histories(b, f)
+					      : look_at_channels(b, f);
 	for (size_t i = 0; i < b->asked_count; i++)
 		snapshot_free(&b->asked[i]->in);
 	return result;

@@ -6,8 +6,11 @@
 #include "base/text/seen.h"
 #include "cmd/print/print.h"
 #include "lock/backend.h"
+#include "run/supervise/plan.h"
 
 #define FEW_NAMES 10
+/* A new holder subscribes after its warm-up, and then sees a reset. */
+#define SUBSCRIBED_AFTER_MS (4 * PLAN_WARM_UP / DEADLINE_MS)
 
 static const struct {
 	const char *advice;
@@ -50,7 +53,9 @@ outlook_obstacle(
 		return OUTLOOK_LEASE;
 	if (h->state == SNAPSHOT_REVOKED)
 		return OUTLOOK_STOPPING;
-	return h->live ? OUTLOOK_NONE : OUTLOOK_DISCONNECTED;
+	if (!h->live && h->held_ms >= SUBSCRIBED_AFTER_MS)
+		return OUTLOOK_DISCONNECTED;
+	return OUTLOOK_NONE;
 }
 
 struct outlook
@@ -102,7 +107,7 @@ is_new_waiter(struct outlook *o, const struct snapshot_waiter *w)
 {
 	struct text key = { 0 };
 
-	if (w->names.count == 0)
+	if (w->names.count <= 1)
 		return true;
 	PRINT(&key, "waiter\n", w->token, "\n", w->owner.host, "\n",
 	    w->owner.pid);

@@ -77,12 +77,13 @@ lock_state() { netflock status --json "$1" | "$TESTS/tools/status_schema.py" 0.s
 	netflock acquire -t 1h lease
 	put_locks 1 gone
 	outlook="1 lock stays busy .no process to stop; .* --now.: lease\s+1 lock may stay busy .*--now.: gone00000\s+1 waiter will start; use --waiters"
-	wait_until eval 'netflock status --json "$lock" | grep -vq "\"connected\":false"'
+	hold alone
+	wait_until eval '! netflock status "$lock" alone | grep -q "not connected"'
 	try reset-all --dry-run -q
 	assert_output_matches "${outlook//\\s/[[:space:]]}"
 	run on_terminal "expect:$outlook" 'expect:y/N' 'send:y\n' "expect:$outlook" -- "$NETFLOCK" reset-all
 	assert_status 0
-	finish "$HOLDER"
+	wait_until eval '! netflock status -q "$lock" && ! netflock status -q alone'
 	try reset-all --force --now
 	assert_equal "$(lock_state lease) $(lock_state gone00000)" "free free"
 }

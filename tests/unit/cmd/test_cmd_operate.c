@@ -411,6 +411,9 @@ static const struct call sweeps[] = {
 	    .status = 78, .err = "netflock: c: not deleted" ANY "\n",
 	    .out = LINES BUSY("--now", "a") "1 lock may stay busy (holder does not answer; use --now): b\n"
 		   BUSY("--token", "c") BUSY("again", "a") BUSY("forgot", "d") "would reset 2 of 3 locks\n" },
+	{ .name = "a holder without a connection may stay busy, unless it has only just started",
+	    .words = "reset-all --dry-run", .locks = { LOCK("a", HELD(.live = false, .held_ms = 50)), LOCK("b", HELD(.live = false, .held_ms = 500)) },
+	    .out = LINES "1 lock may stay busy (holder not connected; " ANY "): b\nwould reset 2 of 2 locks\n" },
 	{ .name = "with --now none does",
 	    .words = "reset-all --dry-run --now", .locks = { LOCK("a", HELD(.kind = SNAPSHOT_LEASE)) }, .out = "a: held by " ANY "\nwould reset 1 of 1 lock\n" },
 	{ .name = "a waiter without a connection is not promised to start",

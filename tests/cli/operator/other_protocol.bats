@@ -96,13 +96,13 @@ assert_leads_to() {
 		$R "${words[@]}"
 		$R ACL LOG RESET
 		NETFLOCK_URL=unix://$user:PASSWORD@$SERVER_DIR/s try "$command" --protocol "$asked" "$lock"
-		assert_equal "$(sed -n 's/.*: a \(.*\) lock is in use.*/\1/p' <<<"$stderr")" "$expected" "for $user"
+		assert_equal "$(sed -n 's/.*: a \(.*\) lock is in use.*/\1/p' <<<"$stderr" | xargs)" "$expected" "for $user"
 		NETFLOCK_URL=unix://$user:PASSWORD@$SERVER_DIR/s ask "$command" --protocol "$asked" unknown
 		assert_equal "$($R ACL LOG)" '' "for $user"
 	done <<-END
 		nf-status status netflock portalocker
 		nf-reset reset netflock portalocker
-		nf-python status redis-py python-redis-lock
+		nf-python status redis-py python-redis-lock portalocker
 	END
 	release_holder
 }

@@ -22,7 +22,7 @@ let
 in
 stdenv.mkDerivation {
   pname = "netflock";
-  version = "1.6.0";
+  version = "2.0.0";
   src = lib.cleanSourceWith {
     src = lib.cleanSource ../..;
     filter = path: _: path != toString ../../build;

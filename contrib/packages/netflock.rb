@@ -3,7 +3,7 @@
 # To publish the tap, set url to the place of the tarball, and add its sha256.
 class Netflock < Formula
   desc "Run a command under a lock that many machines share"
-  url "file://#{__dir__}/netflock-1.6.0.tar.gz"
+  url "file://#{__dir__}/netflock-2.0.0.tar.gz"
   license "MIT"
 
   depends_on "pkgconf" => :build

@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "base/os/proc.h"
@@ -12,16 +11,41 @@
 #include "run/workload/observer.h"
 #include "run/workload/syscalls.h"
 
+/* A shell saves the descriptors that it redirects above those of its user. */
+#define SAVED_FIRST 10
+#define SAVED_END 20
+
 /* The link's mode shows whether the script itself may write to that file. */
-int
-script_stderr_remember(pid_t pid)
+static int
+open_handle(pid_t pid, int fd)
 {
-	const char *path = PROC_PATH("/proc/%d/fd/2", pid);
+	const char *path = PROC_PATH("/proc/%d/fd/%d", pid, fd);
 	struct stat link;
 
 	if (lstat(path, &link) == -1 || (link.st_mode & S_IWUSR) == 0)
 		return -1;
 	return open(path, O_PATH | O_CLOEXEC);
+}
+
+int
+script_stderr_remember(pid_t pid)
+{
+	return open_handle(pid, STDERR_FILENO);
+}
+
+/* dash redirects its own stderr for the length of "step 2>log". */
+static int
+find_stderr(pid_t pid, int remembered)
+{
+	struct stat then, now;
+
+	if (fstat(remembered, &then) == -1)
+		return STDERR_FILENO;
+	for (int fd = SAVED_FIRST; fd < SAVED_END; fd++)
+		if (stat(PROC_PATH("/proc/%d/fd/%d", pid, fd), &now) == 0 &&
+		    now.st_dev == then.st_dev && now.st_ino == then.st_ino)
+			return fd;
+	return STDERR_FILENO;
 }
 
 /*
@@ -30,47 +54,36 @@ script_stderr_remember(pid_t pid)
  * filter may kill the caller for trying, as systemd's @system-service does.
  */
 static int
-copy_stderr(int pidfd)
+copy_descriptor(int pidfd, int fd)
 {
 	if (prctl(PR_GET_SECCOMP) > 0)
 		return -1;
-	return (int)syscall(SYS_pidfd_getfd, pidfd, STDERR_FILENO, 0);
+	return (int)syscall(SYS_pidfd_getfd, pidfd, fd, 0);
 }
 
 static bool
-borrow_current(const struct observer *script)
+borrow_current(const struct observer *script, int remembered)
 {
-	int fd = copy_stderr(script->pidfd);
+	int theirs = find_stderr(script->process.pid, remembered);
+	int fd = copy_descriptor(script->pidfd, theirs);
 	bool borrowed;
 
 	if (fd != -1) {
 		borrowed = dup2(fd, STDERR_FILENO) != -1;
 	} else {
-		fd = script_stderr_remember(script->process.pid);
+		fd = open_handle(script->process.pid, theirs);
 		borrowed = descriptors_borrow_stderr(PROC_FD_PATH(fd));
 	}
 	descriptors_close(&fd);
 	return borrowed;
 }
 
-/* dash redirects its own stderr for the length of "step 2>/dev/null". */
-static bool
-stderr_is_null(void)
-{
-	struct stat st;
-
-	return fstat(STDERR_FILENO, &st) == 0 && S_ISCHR(st.st_mode) &&
-	       st.st_rdev == makedev(1, 3);
-}
-
 /* Without a pidfd, the pid may belong to another process by now. */
 bool
 script_stderr_borrow(const struct observer *script, int remembered)
 {
-	bool lives = script->process.pid != 0 && script->pidfd != -1 &&
-		     !observer_has_exited(script);
-
-	if (lives && borrow_current(script) && !stderr_is_null())
-		return true;
+	if (script->process.pid != 0 && script->pidfd != -1 &&
+	    !observer_has_exited(script))
+		return borrow_current(script, remembered);
 	return descriptors_borrow_stderr(PROC_FD_PATH(remembered));
 }

@@ -18,8 +18,7 @@ struct observer;
 int script_stderr_remember(pid_t pid);
 /*
  * Make the current stderr of SCRIPT our own, or the REMEMBERED one if SCRIPT
- * has exited or has none.  Returns whether it did.  This can hang on a dead
- * mount.
+ * has exited.  Returns whether it did.  This can hang on a dead mount.
  */
 bool script_stderr_borrow(const struct observer *script, int remembered);
 

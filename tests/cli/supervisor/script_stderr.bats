@@ -58,10 +58,13 @@ reset() {
 	assert_equal "$(sed -E "s/$REASON/reason/" "$OUT" "$S.log" | xargs)" "before reason after"
 }
 
-@test "a script whose stderr is /dev/null for a step gets the reason on the one that it had" {
-	start pipe "$ACQUIRE"'; { : >"$S.up"; sleep 600; } 2>/dev/null'
-	reset "$lock"
-	assert_equal "$(grep -cE "$REASON" "$OUT")" 1
+@test "the redirections of a step do not hide the reason" {
+	local shell
+	for shell in bash dash; do
+		start pipe "exec $shell -c '$ACQUIRE; { : >\$S.up; sleep 600; } >\$S.log 2>&1'"
+		reset "$lock"
+		assert_equal "$(grep -cE "$REASON" "$OUT") $(grep -c netflock "$S.log")" "1 0" "$shell"
+	done
 }
 
 @test "the reason follows the options of the call, and a script that is not stopped gets none" {

@@ -45,6 +45,12 @@ is_answered(const struct suggest *s)
 	       (s->on_terminal || !(s->is_check || s->wants_runs));
 }
 
+bool
+suggest_needs_jobs(const struct suggest *s)
+{
+	return is_answered(s) && s->on_terminal;
+}
+
 void
 suggest_note(struct suggest *s, const char *name)
 {
@@ -63,7 +69,7 @@ suggest_note_free(struct suggest *s, const char *name)
 void
 suggest_see_name(struct suggest *s, const char *name, bool in_use)
 {
-	if (is_answered(s) && s->on_terminal)
+	if (suggest_needs_jobs(s))
 		text_format(&s->locks, "%c%s%c", in_use ? '+' : '-', name, 0);
 }
 

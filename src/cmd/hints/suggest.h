@@ -36,7 +36,8 @@ struct suggest {
 };
 
 struct suggest suggest_begin(const struct query *q);
-/* In these four, S may be NULL. */
+/* In these five, S may be NULL. */
+bool suggest_needs_jobs(const struct suggest *s);
 void suggest_see(struct suggest *s, const struct snapshot *lock);
 void suggest_see_name(struct suggest *s, const char *name, bool in_use);
 /* NAME may be a pattern. */

@@ -367,7 +367,7 @@ status_list_print(struct operator* server, struct listing *out,
 	l.for_hints =
 	    !l.of_jobs &&
 	    (listing_wants_overview(out) ||
-		(out->unknown != NULL && out->unknown->query != NULL));
+		suggest_needs_jobs(out->unknown));
 	if (l.globs == NULL || l.named == NULL)
 		out->out.failed = true; /* listing_end() says so */
 	else if (q->name_count > 0)

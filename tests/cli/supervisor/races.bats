@@ -73,9 +73,10 @@ enter_trap() {
 	go_on step TERM group
 	running trap
 }
+# Without a sentry yet, netflock forwards the group's TERM.  If that comes late, the trap runs again, and needs a line too.
 assert_kept_after_trap() {
 	started trap
-	echo >go
+	{ printf '\n\n' >&7 && shell_ends; } 7<>go
 	assert_kept_for step
 	assert_survivors
 }

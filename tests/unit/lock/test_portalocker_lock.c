@@ -909,7 +909,7 @@ TEST(a_netflock_is_told_of_a_reset_and_its_release_is_awaited)
 		peers.delay_ms = 30;
 		open_operator();
 		assert_int_equal(operator_reset(&admin, &r, &why), RESULT_OK);
-		assert_commands("SUBSCRIBE " LOOK);
+		assert_commands(r.release ? "SUBSCRIBE " LOOK : LOOK);
 		assert_non_null(strstr(fake_last(LOOK)->text, rows[i].ping));
 		assert_non_null(strstr(fake_last(LOOK)->text,
 		    r.release ? "\"release\"" : "\"reset\""));

@@ -172,17 +172,16 @@ describe_page(struct text *out)
 }
 
 #define SHOWN_MESSAGES "| Messages: -q -v --log --syslog -h -V"
-#define SHOWN_CLIENT                                                         \
+#define SHOWN_CLIENT(example)                                                \
+	"| Example: " example " "                                            \
 	"| Connection: --config -u --user --password-file "                  \
 	"--sentinel-password-file --cacert --cert --key --sni --insecure "   \
 	"--protocol --connect-timeout --io-timeout --prefix " SHOWN_MESSAGES \
 	    SERVER
 #define SERVER " | DUR The netflock.conf. | "
-#define FAILURES "64 69 70 71 77 78 | Example: "
+#define FAILURES "64 69 70 71 77 78 | "
 #define RUN_HEAD "Usage: or: or: or: or: | Run The With With | "
-#define RUN_TAIL                                                              \
-	"Exit 64 69 70 71 75 76 77 78 124 126 127 | Example: # # netflock | " \
-	"man netflock"
+#define RUN_EXIT "Exit 64 69 70 71 75 76 77 78 124 126 127 | "
 #define SHOWN_REQUEST                                                        \
 	"Acquiring the lock: -n --if-waiting --replace -E -x -s --slots "    \
 	"--with --min-hold --jitter --poll | Waiting: -w --reason | The -t " \
@@ -191,10 +190,11 @@ describe_page(struct text *out)
 #define OVERVIEW                                                             \
 	RUN_HEAD "The -u -n -w -E --schedule --attempts --slots -T -t -v | " \
 		 "Subcommands status reset reset-all acquire renew release " \
-		 "held doctor history help" SERVER RUN_TAIL
-#define HELP_PAGE                          \
-	"Usage: | Explain " SHOWN_MESSAGES \
-	" | Exit status: 0 64 71 | Example: netflock | man netflock"
+		 "held doctor history help" SERVER RUN_EXIT                  \
+		 "Example: # # netflock | man netflock"
+#define HELP_PAGE                                              \
+	"Usage: | Explain | Example: netflock " SHOWN_MESSAGES \
+	" | Exit status: 0 64 71 | man netflock"
 
 static const struct call pages[] = {
 	{ .line = "--help", .result = OVERVIEW },
@@ -208,53 +208,55 @@ static const struct call pages[] = {
 	    "a descriptor: --name --unlock | Running a crontab: "
 	    "--crontab --as-cron --loop --dry-run | Pausing scheduled "
 	    "jobs: --pause --resume | " SHOWN_STOP
-	    "Which holder: --token " SHOWN_CLIENT RUN_TAIL },
+	    "Which holder: --token " SHOWN_CLIENT("# # netflock") RUN_EXIT
+	    "man netflock" },
 	{ .line = "help pause",
 	    .result = "Usage: or: | Pause NAME | The --pause --resume "
 		      "--reason -u -h" SERVER "Exit status: 0 1 " FAILURES
-		      "netflock | man netflock" },
+		      "Example: netflock | man netflock" },
 	{ .line = "help crontab",
 	    .result = "Usage: or: | Run Call crontab. job | The "
 		      "--crontab --as-cron --loop --dry-run --rerun "
 		      "--grace --attempts --keep-output -u -v -h" SERVER
 		      "Exit status: 0 1 " FAILURES
-		      "netflock | man netflock-crontab" },
+		      "Example: netflock | man netflock-crontab" },
 	{ .line = "status -h",
-	    .result = "Usage: | Show With | Output: --json | Inspecting "
-		      "locks: --watch --interval --names | Checking jobs: "
-		      "--all --check --max-age --prometheus | Which locks: "
-		      "--match " SHOWN_CLIENT "Exit status: 0 1 " FAILURES
-		      "netflock | man netflock-status" },
+	    .result =
+		"Usage: | Show With | Output: --json | Inspecting "
+		"locks: --watch --interval --names | Checking jobs: "
+		"--all --check --max-age --prometheus | Which locks: "
+		"--match " SHOWN_CLIENT("netflock") "Exit status: 0 1 " FAILURES
+						    "man netflock-status" },
 	{ .line = "help reset",
 	    .result = "Usage: | Take The when | Waiting: -w --reason | "
 		      "Releasing the lock: --signal-expire | Resetting "
 		      "locks: --now --waiters | Retiring jobs: "
-		      "--retire | Which holder: --token " SHOWN_CLIENT
-		      "Exit status: 0 1 64 69 70 71 75 77 78 | "
-		      "Example: netflock | man netflock-status" },
+		      "--retire | Which holder: --token " SHOWN_CLIENT(
+			  "netflock") "Exit status: 0 1 64 69 70 71 75 77 78 | "
+				      "man netflock-status" },
 	{ .line = "help acquire",
 	    .result =
 		"Usage: | Acquire Give and for | " SHOWN_REQUEST SHOWN_STOP
 		"Keeping the lock for a script: --pid | Fence number: "
-		"--fence | Which holder: --token " SHOWN_CLIENT
-		"Exit status: 0 64 69 70 71 75 76 77 78 | Example: "
-		"token | man netflock-scripts" },
+		"--fence | Which holder: --token " SHOWN_CLIENT(
+		    "token") "Exit status: 0 64 69 70 71 75 76 77 78 | "
+			     "man netflock-scripts" },
 	{ .line = "help renew",
 	    .result = "Usage: | Extend | The -t --wait-replicas | "
-		      "Extending the lease: --add " SHOWN_CLIENT
-		      "Exit status: 0 1 " FAILURES
-		      "netflock | man netflock-scripts" },
+		      "Extending the lease: --add " SHOWN_CLIENT(
+			  "netflock") "Exit status: 0 1 " FAILURES
+				      "man netflock-scripts" },
 	{ .line = "help doctor",
 	    .result = "Usage: | Check | The -t --wait-replicas | "
 		      "Output: --json | Examining: --fallback "
-		      "--show-config " SHOWN_CLIENT
-		      "Exit status: 0 1 64 70 71 78 | Example: "
-		      "netflock | man netflock-doctor" },
+		      "--show-config " SHOWN_CLIENT(
+			  "netflock") "Exit status: 0 1 64 70 71 78 | "
+				      "man netflock-doctor" },
 	{ .line = "help history",
-	    .result =
-		"Usage: | Show | Output: --json | Which runs: "
-		"--failed --since --output " SHOWN_CLIENT
-		"Exit status: 0 " FAILURES "netflock | man netflock-status" },
+	    .result = "Usage: | Show | Output: --json | Which runs: "
+		      "--failed --since --output " SHOWN_CLIENT(
+			  "netflock") "Exit status: 0 " FAILURES
+				      "man netflock-status" },
 	{ .line = "help help", .result = HELP_PAGE },
 	{ .line = "help --help", .result = HELP_PAGE },
 	{ .line = "help -h", .result = HELP_PAGE },
@@ -485,7 +487,7 @@ TEST(help_all_adds_for_each_subcommand_the_groups_that_run_lacks)
 	    "Extend --add | netflock Release | netflock Check --fence | "
 	    "netflock Check --fallback --json --show-config | netflock Show "
 	    "--json --failed --since --output | netflock Explain" SERVER
-		RUN_TAIL);
+		RUN_EXIT "Example: # # netflock | man netflock");
 	text_free(&outline);
 }
 

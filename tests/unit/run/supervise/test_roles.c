@@ -454,10 +454,13 @@ note_packets(void)
 	int number;
 
 	while (recv(t.channel[1], &number, sizeof(number), 0) > 0)
-		called("sent %s", number > 0		 ? signal_name(number)
-				  : number == PAGE_RESET ? "reset"
-				  : number == PAGE_WAKE	 ? "wake"
-							 : "shutdown");
+		if (number > PAGE_KEY)
+			called("key %s", signal_name(number - PAGE_KEY));
+		else
+			called("sent %s", number > 0 ? signal_name(number)
+					  : number == PAGE_RESET ? "reset"
+					  : number == PAGE_WAKE	 ? "wake"
+								 : "shutdown");
 }
 
 static struct front_result
@@ -483,11 +486,12 @@ receive_signals(void)
 	} rows[] = {
 		{ .signal.number = SIGUSR1, .calls = "sent USR1" },
 		{ .signal = { .number = SIGCONT, .sender = NOBODY } },
-		{ FROM_TERMINAL(QUIT) },
-		{ FROM_TERMINAL(INT), .calls = "sent INT" },
-		{ FROM_TERMINAL(INT) },
-		{ FROM_TERMINAL(TSTP), .calls = "stop TSTP" },
-		{ FROM_TERMINAL(TSTP), .control = SIGCONT },
+		{ FROM_TERMINAL(QUIT), .calls = "key QUIT" },
+		{ FROM_TERMINAL(INT), .calls = "sent INT, key INT" },
+		{ FROM_TERMINAL(INT), .calls = "key INT" },
+		{ FROM_TERMINAL(TSTP), .calls = "stop TSTP, key TSTP" },
+		{ FROM_TERMINAL(TSTP), .control = SIGCONT,
+		    .calls = "key TSTP" },
 		{ FROM_TERMINAL(TTIN), .control = SIGTTOU,
 		    .calls = "stop TTOU" },
 		{ .signal = { .number = SIGTERM,

@@ -73,7 +73,8 @@ assert_listed_once() { # STATUS
 	kill -CONT "$(node_pid b)"
 	finish
 	assert_status "$1"
-	assert_equal "$(grep -cF "$lock" "$OUT")" 1 "lines about $lock"
+	# The summary of reset-all names a lock again if it stays busy.
+	assert_equal "$(grep -vE '^[0-9]+ locks? stays? busy' "$OUT" | grep -cF "$lock")" 1 "lines about $lock"
 }
 
 @test "a cluster at rest is scanned once" {

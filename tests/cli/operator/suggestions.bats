@@ -65,12 +65,13 @@ ask_as_resetter() {
 	assert_status 0
 }
 
-@test "reset of a crontab's name lists its jobs, the running one first, and stops none" {
+@test "reset of a crontab's name names its running job and stops none; --retire lists all, that one first" {
 	make_shop
 	hold shop/orders
 	ask_as_resetter reset shop
 	assert_status 1
-	assert_said not-held lock=shop
+	assert_stderr_matches "^netflock: shop: is a crontab, .* use 'netflock reset --user nf-reset shop/orders'$"
+	ask_as_resetter reset --retire shop
 	assert_suggests shop "'shop/orders' (in use) or 'shop/backup'"
 	release_holder
 	assert_status 0
@@ -136,7 +137,7 @@ ask_as_resetter() {
 	assert_status 0
 	scans=$($R INFO commandstats | sed -nE 's/^cmdstat_scan:calls=([0-9]+).*/\1/p')
 	assert_between "$scans" 1 1500 "of 2000 pages"
-	by_hand reset "${short[@]}" shop
+	by_hand reset --retire "${short[@]}" shop
 	assert_suggests shop "'shop/backup' or 'shop/orders'"
 }
 

@@ -125,7 +125,7 @@ manual_item() {
 @test "defaults: the manual says those of --help" {
 	local option default checked=0
 	while IFS=$'\t' read -r option default; do
-		default=${default%; 0 with --schedule}
+		default=${default%%; *} # an exception for schedules follows
 		# Two defaults are no values but phrases, which the manual spells out.
 		case $default in
 		'for ever' | forever) default='to wait forever' ;;

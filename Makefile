@@ -58,6 +58,8 @@ unexport CDPATH
 all: $B/netflock
 	@{ $(foreach v,$(given),$(if $(filter command environment override,$(firstword $(origin $v))),$(call keep,$v);)) :; } >$B/given
 	@echo '$(VARIANT)' >$(last)
+# The compiler behind musl-gcc, which would otherwise take the distribution's.
+export REALGCC ?= gcc
 # One file for any Linux of its processor: with musl, and libraries of its own.
 static:
 	MAKEFLAGS= sh contrib/static.sh build/static
@@ -79,6 +81,10 @@ install: static
 install: B := build/static
 endif
 ifneq ($(if $(built),,$(filter-out check-arm64 check-packages check-readme check-sid check-trixie clean deb dist distclean help static uninstall,$(or $(MAKECMDGOALS),all))),)
+too_old    := $(hash)if __GNUC__ < 16 && __clang_major__ < 22\n$(hash)error\n$(hash)endif\n
+ifneq ($(shell printf '$(too_old)' | $(CC) -E - >/dev/null 2>&1 && echo ok),ok)
+$(error netflock needs GCC 16 or clang 22, and '$(CC)' is older or missing; CC=COMPILER chooses another)
+endif
 ifneq ($(shell $(PKG_CONFIG) --exists $(PACKAGES) 2>/dev/null && echo ok),ok)
 $(error hiredis, argtable2 or pkg-config is missing: apt install pkg-config libhiredis-dev libargtable2-dev \
 	(or: sh bootstrap.sh, which does it))
@@ -103,8 +109,9 @@ probed     := $(foreach f,-fstack-clash-protection -fcf-protection=full -ftrivia
 fat        := $(if $(findstring -flto,$(CC) $(CFLAGS)),$(call accepts,-ffat-lto-objects))
 endif
 
-warnings := -Wall -Wextra -Wformat=2 -Wconversion -Wshadow -Wvla -Wstrict-prototypes -Wmissing-prototypes \
-	-Wwrite-strings -Wundef -Werror=format-security -Werror=implicit-function-declaration
+language := -std=c23 -D_GNU_SOURCE
+warnings := -Wall -Wextra -Wformat=2 -Wconversion -Wshadow -Wvla -Wmissing-prototypes \
+	-Wwrite-strings -Wundef -Werror=format-security
 ifeq ($(VARIANT:static=),)
 # -U first: a distribution's CPPFLAGS may have set another level; without optimisation there is no fortifying.
 harden := -fstack-protector-strong $(probed) $(if $(filter -O0,$(CFLAGS)),,-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
@@ -119,7 +126,7 @@ harden := -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=unde
 else
 $(error VARIANT is empty, asan, tsan, fuzz or static, not '$(VARIANT)')
 endif
-preprocess = -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DNETFLOCK_VERSION='"$(VERSION)"' \
+preprocess = $(language) -D_FILE_OFFSET_BITS=64 -DNETFLOCK_VERSION='"$(VERSION)"' \
 	$(if $(openssl),-DNETFLOCK_TLS='"$(tls)"') $(if $(linked),-DNETFLOCK_TLS_LINKED) $(if $(static),-DNETFLOCK_STATIC) \
 	$(pkg_cflags)
 # Nothing unwinds the stack of the static program, which has no symbols either.

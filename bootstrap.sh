@@ -10,15 +10,13 @@ have() { command -v "$1" >/dev/null 2>&1; }
 asked() { case " $targets " in *" $1 "*) ;; *) false ;; esac; }
 
 targets=${*:-all}
+# The gcc of Debian 12 and 13 is too old for netflock, but brings the linker and the archiver.
 packages='gcc make pkg-config libc6-dev libhiredis-dev libargtable2-dev libssl-dev'
 # redis-tools holds the server too (redis-check-rdb is the same program), and no daemon is installed and started.
 server='redis-tools'
-# npm comes with nodejs where that is not Debian's, which then conflicts with Debian's npm.
-node='nodejs'
-have npm || node="$node npm"
 quick="$server bats jq gojq libcmocka-dev python3 python3-redis python3-portalocker mandoc mount procps strace tzdata zsh"
-lint='git libcmocka-dev clang clang-format clang-tidy cppcheck shellcheck lua-check flake8 mypy'
-suite="$quick $lint openssl spin iproute2 nftables fish bash-completion musl-tools dpkg-dev sudo $node"
+lint='git libcmocka-dev clang-22 clang-format-22 clang-tidy-22 cppcheck shellcheck lua-check flake8 mypy'
+suite="$quick $lint openssl spin iproute2 nftables fish bash-completion musl-tools dpkg-dev sudo"
 suite="$suite python3-croniter libfaketime bmake lua5.4"
 # gcc-multilib builds for 32 bits, and tcc speeds up the model checks.  Other architectures may lack them.
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib tcc"; fi
@@ -32,9 +30,9 @@ if asked check-offline; then packages="$packages libcmocka-dev"; fi
 if asked deb; then packages="$packages build-essential debhelper libcmocka-dev"; fi
 if asked check-packages; then packages="$packages musl-tools dpkg-dev mmdebstrap mount"; fi
 if asked check-readme || asked check-sid; then packages="$packages mmdebstrap mount"; fi
-if asked check-arm64; then packages="$packages e2fsprogs qemu-system-arm"; fi
+if asked check-arm64; then packages="$packages clang-22 e2fsprogs qemu-system-arm"; fi
 if asked check-guest; then packages="$packages musl-tools dpkg-dev mmdebstrap mount e2fsprogs qemu-system-x86"; fi
-if asked bench; then packages="$packages $server openssl ca-certificates strace daemontools python3-redis python3-portalocker $node"; fi
+if asked bench; then packages="$packages $server openssl ca-certificates strace daemontools python3-redis python3-portalocker"; fi
 if asked check || asked test; then
 	# T and VARIANT can select any test.
 	case " $targets ${T:+T=} ${VARIANT:+VARIANT=}" in
@@ -45,11 +43,9 @@ if asked check || asked test; then
 fi
 if asked suite || asked mutants || asked soak || asked check-gvisor; then packages="$packages $suite"; fi
 if asked suite || asked check-all; then packages="$packages $full"; fi
-if asked asan || asked tsan || asked check-sanitizers || asked check-all; then
-	packages="$packages $suite libasan8 libubsan1 libtsan2"
-fi
+if asked asan || asked tsan || asked check-sanitizers || asked check-all; then packages="$packages $suite"; fi
 if asked valgrind; then packages="$packages $suite valgrind libc6-dbg"; fi
-if asked fuzz; then packages="$packages clang"; fi
+if asked fuzz; then packages="$packages clang-22 libclang-rt-22-dev"; fi
 if asked lint; then packages="$packages $lint"; fi
 
 if ! have dpkg-query || ! have apt-get; then
@@ -60,7 +56,7 @@ if ! have dpkg-query || ! have apt-get; then
 	    apk add      build-base pkgconf hiredis-dev argtable2-dev openssl-dev openssl redis bats jq cmocka-dev python3 py3-redis py3-portalocker spin mandoc strace iproute2 nftables zsh fish bash-completion
 	    brew install make pkg-config hiredis argtable openssl@3 redis bats-core jq cmocka python3 spin mandoc zsh fish bash-completion
 	                 (Homebrew on Linux) and, for the tests, what pip calls redis and portalocker
-	The full test suite also needs git, npm, promtool, sudo, croniter, libfaketime, bmake, ansible-core, Debian's cron and nginx, and the linters that CONTRIBUTING.md lists.
+	The full test suite also needs git, Node.js 26, promtool, sudo, croniter, libfaketime, bmake, ansible-core, Debian's cron and nginx, and the linters that CONTRIBUTING.md lists.
 	EOF
 	exit 1
 fi

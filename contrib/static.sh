@@ -58,8 +58,8 @@ have hiredis || {
 }
 have argtable2 || {
 	get argtable2 --tar-only # Debian's own part of it is about its build
-	sed -i '1i #include <ctype.h>\n#include <string.h>' argtable2/src/arg_int.c argtable2/src/getopt.c # gcc 14 needs them
-	# It is not valid C23, the default since gcc 15.
+	sed -i '1i #include <ctype.h>\n#include <string.h>' argtable2/src/arg_int.c argtable2/src/getopt.c # it forgets them
+	# It is not valid C23.
 	(cd argtable2/src && musl-gcc -std=gnu11 $options -w -DSTDC_HEADERS -DHAVE_STDLIB_H -DHAVE_STRING_H -DHAVE_STRINGS_H -DHAVE_UNISTD_H -c arg_*.c argtable2.c getopt.c getopt1.c &&
 		ar qcs "$to/lib/libargtable2.a" ./*.o && cp argtable2.h "$to/include")
 	library argtable2 0 -largtable2

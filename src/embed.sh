@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
 # Make script.c from Lua files: each becomes struct script script_NAME (src/redis/session/session.h).
-# usage: embed.sh FILE.lua... >script.c
+# usage: embed.sh FOLDER/lua/NAME.lua... >FOLDER/script.c
 set -eu
 export LC_ALL=C
 
@@ -12,8 +12,11 @@ echo '#include "lock/portalocker/portalocker.h"'
 for file; do
 	name=$(basename "$file" .lua)
 	sha1=$(sha1sum <"$file")
-	printf '\nconst struct script script_%s = {\n\t"%s",\n' "$name" "$name"
-	# One literal per line.  A question mark is escaped since two of them could begin a trigraph.
-	sed -e 's/[\\"?]/\\&/g' -e 's/	/\\t/g' -e 's/.*/\t"&\\n"/' "$file"
-	printf '\t,\n\t"%s"\n};\n' "${sha1%% *}"
+	cat <<-END
+
+		static const unsigned char ${name}_source[] = {
+		#embed "lua/$name.lua" suffix(, 0)
+		};
+		const struct script script_$name = { "$name", (const char *)${name}_source, "${sha1%% *}" };
+	END
 done

@@ -4,7 +4,8 @@
   pkgs ? import <nixpkgs> { },
 }:
 let
-  inherit (pkgs) lib stdenv;
+  inherit (pkgs) lib;
+  stdenv = pkgs.gcc16Stdenv;
 
   # "argtable" in nixpkgs is version 3, which is another library.
   argtable2 = stdenv.mkDerivation {

@@ -6,11 +6,17 @@ class Netflock < Formula
   url "file://#{__dir__}/netflock-2.0.0.tar.gz"
   license "MIT"
 
+  depends_on "gcc" => :build
   depends_on "pkgconf" => :build
   depends_on "argtable"
   depends_on "hiredis"
   depends_on :linux
   depends_on "openssl@3"
+
+  fails_with :gcc do
+    version "15"
+    cause "netflock needs GCC 16"
+  end
 
   def install
     system "make", "install", "WITH_TLS=link", "PREFIX=#{prefix}", "BASHDIR=#{bash_completion}"

@@ -3,8 +3,6 @@
 #ifndef CALLER_H
 #define CALLER_H
 
-#include <stdbool.h>
-
 struct caller {
 	unsigned closed_fds;	    /* bit N: descriptor N (0-2) was closed */
 	const char *chain;	    /* NETFLOCK_CHAIN, or "" */

@@ -7,8 +7,6 @@
 #ifndef SYSLOG_H
 #define SYSLOG_H
 
-#include <stdbool.h>
-
 #define SYSLOG_SOCKET "/dev/log"
 
 /*

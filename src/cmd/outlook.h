@@ -9,7 +9,6 @@
 #ifndef OUTLOOK_H
 #define OUTLOOK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

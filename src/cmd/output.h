@@ -3,8 +3,6 @@
 #ifndef OUTPUT_H
 #define OUTPUT_H
 
-#include <stdbool.h>
-
 struct snapshot_runs;
 
 /*

@@ -159,7 +159,7 @@ pause_all(struct pausing *p, bool quiet)
 
 	p->selected = p->jobs.count;
 	for (size_t at = 0; at < crontabs->len && !p->server_lost;
-	     at += strlen(crontabs->data + at) + 1)
+	    at += strlen(crontabs->data + at) + 1)
 		record_status(p, pause_crontab(p, crontabs->data + at));
 	for (size_t i = 0; i < p->jobs.count && !p->server_lost; i++)
 		record_status(p, pause_name(p, i));

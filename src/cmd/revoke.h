@@ -9,7 +9,6 @@
 #ifndef REVOKE_H
 #define REVOKE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

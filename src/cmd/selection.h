@@ -8,7 +8,6 @@
 #ifndef SELECTION_H
 #define SELECTION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/text/text.h"

@@ -18,7 +18,6 @@
 #ifndef DOCTOR_H
 #define DOCTOR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/time/deadline.h"

@@ -50,7 +50,7 @@ doctor_identify(struct doctor_facts *facts, const char *info)
 	char text[2];
 
 	for (const struct doctor_product *p = products; p < products + COUNT;
-	     p++) {
+	    p++) {
 		if (p->marker == NULL ||
 		    !doctor_info(info, p->marker, text, sizeof(text)))
 			continue;

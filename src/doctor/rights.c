@@ -89,7 +89,7 @@ static const struct right {
 };
 #define COUNT (sizeof(rights) / sizeof(*rights))
 
-_Static_assert(COUNT <= DOCTOR_RIGHTS, "there is room for all");
+static_assert(COUNT <= DOCTOR_RIGHTS, "there is room for all");
 
 static bool
 has_word(size_t n, const char *word)

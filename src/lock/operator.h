@@ -11,7 +11,6 @@
 #ifndef OPERATOR_H
 #define OPERATOR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

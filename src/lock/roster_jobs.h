@@ -3,7 +3,6 @@
 #ifndef ROSTER_JOBS_H
 #define ROSTER_JOBS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

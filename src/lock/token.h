@@ -3,7 +3,6 @@
 #ifndef TOKEN_H
 #define TOKEN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error/limits.h"

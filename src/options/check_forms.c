@@ -120,7 +120,7 @@ static int
 check_unkept(struct options *o)
 {
 	for (const enum options_id *id = OPTIONS_LIST(OPTIONS_OF_STOP);
-	     *id != OPTIONS_ROWS; id++)
+	    *id != OPTIONS_ROWS; id++)
 		if (options_given_here(o, *id))
 			return options_refuse(o,
 			    "%s needs --pid: without it a lost lock is not "
@@ -215,7 +215,7 @@ check_quiet_status(struct options *o)
 					 "cannot be used with --match");
 	for (const enum options_id *id =
 		 OPTIONS_LIST(OPTION_WATCH, OPTION_ALL, OPTION_PROMETHEUS);
-	     *id != OPTIONS_ROWS; id++)
+	    *id != OPTIONS_ROWS; id++)
 		if (options_flag(o, *id))
 			return options_refuse(o,
 			    "--quiet and %s exclude each other",

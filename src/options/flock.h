@@ -3,8 +3,6 @@
 #ifndef OPTIONS_FLOCK_H
 #define OPTIONS_FLOCK_H
 
-#include <stdbool.h>
-
 struct failure;
 struct options;
 

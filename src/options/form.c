@@ -84,7 +84,7 @@ given_selector(const struct options *o, const struct options_form *form)
 	if (form->chosen_by != OPTIONS_BY_OPTION)
 		return NULL;
 	for (const enum options_id *id = form->selectors; *id != OPTIONS_ROWS;
-	     id++)
+	    id++)
 		if (options_given(o, *id))
 			return options_table_name(*id);
 	return NULL;

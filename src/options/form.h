@@ -10,7 +10,6 @@
 #ifndef OPTIONS_FORM_H
 #define OPTIONS_FORM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "options/table.h"

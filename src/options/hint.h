@@ -7,7 +7,6 @@
 #ifndef OPTIONS_HINT_H
 #define OPTIONS_HINT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct options;

@@ -38,7 +38,6 @@
 #define OPTIONS_INNER_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,8 +6,6 @@
 #ifndef OPTIONS_RELOAD_H
 #define OPTIONS_RELOAD_H
 
-#include <stdbool.h>
-
 struct failure;
 struct options;
 

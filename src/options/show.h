@@ -3,7 +3,6 @@
 #ifndef OPTIONS_SHOW_H
 #define OPTIONS_SHOW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "options/table.h"

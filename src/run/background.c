@@ -20,7 +20,7 @@
 #include "run/workload/script_stderr.h"
 
 /* In the child.  If there is no keeper to say that it is ready we say why. */
-static _Noreturn void
+[[noreturn]] static void
 keep(struct job *job)
 {
 	struct front_result result;

@@ -3,8 +3,6 @@
 #ifndef ENVIRONMENT_H
 #define ENVIRONMENT_H
 
-#include <stdbool.h>
-
 struct job;
 
 /*

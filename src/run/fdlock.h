@@ -16,8 +16,6 @@
 #ifndef FDLOCK_H
 #define FDLOCK_H
 
-#include <stdbool.h>
-
 #include "base/error/result.h"
 #include "run/descriptor/marker.h"
 #include "run/descriptor/witness.h"

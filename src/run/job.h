@@ -13,7 +13,6 @@
 #ifndef JOB_H
 #define JOB_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/message.h"

@@ -7,7 +7,6 @@
 #ifndef JOB_SPEC_H
 #define JOB_SPEC_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -9,7 +9,6 @@
 #ifndef RUN_OUTAGE_H
 #define RUN_OUTAGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct failure;
@@ -29,10 +28,7 @@ struct outage {
 	int socket; /* marks this call as the one that waits; or -1 */
 };
 
-#define OUTAGE_INIT \
-	{           \
-		-1  \
-	}
+#define OUTAGE_INIT { -1 }
 
 /*
  * Whether JOB goes on, after the server has failed with F for LASTED ns.

@@ -11,8 +11,6 @@
 #ifndef REPORT_H
 #define REPORT_H
 
-#include <stdbool.h>
-
 #include "lock/lock.h"
 
 struct front_result;

@@ -2,7 +2,6 @@
 #include "run/stand_in.h"
 
 #include <poll.h>
-#include <stdbool.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -71,7 +70,7 @@ pass_on(const struct job *job, pid_t front, const struct signals_event *event)
 		message_say(MESSAGE_WARNING, job->lock->want.name, "%s", f.text);
 }
 
-static _Noreturn void
+[[noreturn]] static void
 stand(struct job *job, pid_t front)
 {
 	struct pollfd fd = { job->signals.fd, POLLIN, 0 };

@@ -51,7 +51,7 @@ exit_status(pid_t pid)
 static int
 run(char *const argv[])
 {
-	/* NOLINTNEXTLINE(clang-analyzer-security.insecureAPI.vfork) */
+	/* NOLINTNEXTLINE(bugprone-unsafe-functions,cert-msc*) */
 	pid_t pid = vfork();
 
 	if (pid == 0) {

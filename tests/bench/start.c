@@ -126,7 +126,7 @@ bench_start(size_t batches)
 		{ "static, rediss://, --cacert", ARGV(STATIC, "--cacert", ca_file, "bench", "/bin/true"), .url = tls_url },
 	};
 
-	_Static_assert(COUNT(all) <= CONTENDERS_MAX, "too many contenders");
+	static_assert(COUNT(all) <= CONTENDERS_MAX, "too many contenders");
 	heading("wrap /bin/true, nobody else wants the lock, LANG=C.UTF-8, medians");
 	run_race(&(struct race){ "start", "LANG=C.UTF-8", all, built(all, COUNT(all)) }, batches);
 }

@@ -7,7 +7,6 @@
 #ifndef FUZZ_H
 #define FUZZ_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -16,7 +15,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 /* Not assert(): it must be there whatever the build, and say the input. */
 #define REQUIRE(condition) \
 	((condition) ? (void)0 : fuzz_failed(#condition, __FILE__, __LINE__))
-_Noreturn void fuzz_failed(const char *condition, const char *file, int line);
+[[noreturn]] void fuzz_failed(const char *condition, const char *file, int line);
 
 /* The input is eaten from the front; all give "nothing" at its end. */
 struct fuzz_input {

@@ -61,7 +61,7 @@ check_together() {
 clang-tidy() {
 	local checks=()
 	if [ "${ANALYZER:-}" = no ]; then checks=(--checks='-clang-analyzer-*'); fi
-	command clang-tidy --quiet --header-filter='^$' "${checks[@]}" "$@" -- "${options[@]}"
+	clang-tidy-22 --quiet --header-filter='^$' "${checks[@]}" "$@" -- "${options[@]}"
 }
 compile() {
 	local level=()
@@ -88,7 +88,7 @@ lint() {
 			;;
 		esac
 	done
-	check_together c clang-format --dry-run --Werror
+	check_together c clang-format-22 --dry-run --Werror
 	check_together c clang-tidy
 	check_together c cppcheck --quiet --language=c --std=c11 --enable=warning,portability,performance --inline-suppr \
 		--error-exitcode=1 --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc -Itests/unit

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Cross-compiles for arm64, and runs the demo and the unit tests on Debian's arm64 kernel in qemu, without a network.
+# Cross-compiles for arm64 with clang, and runs the demo and the unit tests on Debian's arm64 kernel in qemu, without a network.
 # A compiler's warning is a failure.  Needs root on Debian 12 for amd64, and its apt sources.
 # usage: arm64.sh [ARGUMENT OF tests/run]...     (make check-arm64; the default is "unit/")
 # environment: CACHE, by default build/arm64, which keeps the unpacked packages and the logs
@@ -53,7 +53,7 @@ cross_compile() {
 	tar -c --exclude=./build --exclude=./.git . | tar -x -C "$root/src"
 	if ! env -i PATH="$tools/usr/bin:$PATH" LD_LIBRARY_PATH="$tools/usr/lib/x86_64-linux-gnu" PKG_CONFIG_SYSROOT_DIR="$root" \
 		PKG_CONFIG_LIBDIR="$root/usr/lib/aarch64-linux-gnu/pkgconfig:$root/usr/lib/pkgconfig" \
-		make -s -k -j "$(nproc)" -C "$root/src" CC="aarch64-linux-gnu-gcc --sysroot=$root" AR=aarch64-linux-gnu-ar CFLAGS=-O2 \
+		make -s -k -j "$(nproc)" -C "$root/src" CC="clang-22 --target=aarch64-linux-gnu --sysroot=$root" AR=aarch64-linux-gnu-ar CFLAGS=-O2 \
 		programs unit-programs 2>&1 | tee "$cache/build.log"; then
 		fail 'the build has failed'
 	fi
@@ -102,11 +102,10 @@ boot() {
 
 [ "$(id -u)" = 0 ] || fail 'only root can run this'
 [ $# -gt 0 ] || set -- unit/
-# Installing the cross compiler would remove gcc-multilib, which the tests for 32 bits need.
-unpack "$tools" amd64 /var/lib/dpkg/status gcc-aarch64-linux-gnu
+unpack "$tools" amd64 /var/lib/dpkg/status binutils-aarch64-linux-gnu
 # tiny-initramfs is the smallest package that satisfies the kernel's dependency.
 unpack "$root" arm64 /dev/null '?essential' usr-is-merged mawk mount iproute2 linux-image-cloud-arm64 tiny-initramfs \
-	libc6-dev libhiredis-dev libargtable2-dev libssl-dev libcmocka-dev redis-tools python3 procps tzdata
+	libc6-dev libgcc-12-dev libhiredis-dev libargtable2-dev libssl-dev libcmocka-dev redis-tools python3 procps tzdata
 configure_system
 cross_compile
 write_init "$@"

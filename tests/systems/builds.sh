@@ -6,7 +6,7 @@
 set -u
 shopt -s globstar
 cd "$(dirname "$0")/../.." || exit 1
-export LC_ALL=C
+export LC_ALL=C REALGCC=gcc
 build=${NETFLOCK_BUILD:-build}
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/builds.XXXXXX")
 trap 'rm -rf "$tmp"' EXIT
@@ -19,7 +19,7 @@ ln -s /usr/include/openssl/*.h "/usr/include/$(cc -print-multiarch)"/openssl/*.h
 
 # With the warnings that the program is built with.
 mapfile -t options < <(grep -oE -- ' -W[a-z][^ ]*' "$build/flags" | grep -v -- -Wl, | tr -d ' ' | sort -u)
-options+=(-O0 -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -iquote tests/unit -Isrc
+options+=(-O0 -std=c23 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -iquote tests/unit -Isrc
 	-isystem tests/tools -isystem "$tmp/include")
 
 # with_library NAME: that unit test, as this machine has built it, calls hiredis or argtable2, or loads OpenSSL.
@@ -58,13 +58,14 @@ build() {
 case $(cc -dumpmachine) in *musl*) musl=cc ;; *) musl='musl-gcc' ;; esac
 build "$tmp/musl" "$musl" &
 case $(cc -dumpmachine) in
-*musl* | [!x]*) echo "## 32 bits: does not apply here, where gcc has no mode for them" ;;
+*musl* | [!x]*) echo "## 32 bits: does not apply here, where the compiler has no mode for them" ;;
 *)
-	build "$tmp/32" gcc -m32 -Wno-psabi
+	# A gcc that was built without multilib cannot link for 32 bits.
+	build "$tmp/32" clang-22 -m32 -Wno-atomic-alignment
 	tap_check "32 bits: everything compiles without a warning" "$(<"$tmp/32/said")"
 	# Not every kernel for 64 bits runs programs for 32.
 	echo 'int main(void) { return 0; }' >"$tmp/run.c"
-	gcc -m32 -o "$tmp/run" "$tmp/run.c"
+	clang-22 -m32 -o "$tmp/run" "$tmp/run.c"
 	if "$tmp/run" 2>"$tmp/run.said" || ! grep -q 'Exec format error' "$tmp/run.said"; then
 		tap_check "32 bits: the unit tests pass" "$(<"$tmp/32/failed")"
 	else
@@ -72,14 +73,14 @@ case $(cc -dumpmachine) in
 	fi
 	# A rule that cannot find is no rule.
 	echo 'unsigned long cut(unsigned long long n); unsigned long cut(unsigned long long n) { return n; }' >"$tmp/cut.c"
-	gcc -m32 "${options[@]}" -c -o "$tmp/cut.o" "$tmp/cut.c" >"$tmp/cut.said" 2>&1
-	grep -q 'may change value' "$tmp/cut.said"
+	clang-22 -m32 "${options[@]}" -c -o "$tmp/cut.o" "$tmp/cut.c" >"$tmp/cut.said" 2>&1
+	grep -q 'loses integer precision' "$tmp/cut.said"
 	tap_result $? "32 bits: a number that is cut is found"
 	;;
 esac
 # clang has warnings of its own.
 tap_check "clang: everything compiles without a warning" \
-	"$(clang "${options[@]}" -fsyntax-only src/*.c src/*/*.c src/*/*/*.c 2>&1)"
+	"$(clang-22 "${options[@]}" -fsyntax-only src/*.c src/*/*.c src/*/*/*.c 2>&1)"
 wait "$!"
 tap_check "musl: everything compiles without a warning" "$(<"$tmp/musl/said")"
 tap_check "musl: the unit tests pass" "$(<"$tmp/musl/failed")"

@@ -1,10 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# The project with the compilers and libraries of the next releases of Debian: no warning, and the suite passes.  One line for each.
+# The project with the libraries of the next releases of Debian: no warning, and the suite passes.  One line for each.
 # usage: releases.sh [ARGUMENT OF tests/run]...     (make check-trixie; environment: DEBIAN_MIRROR; RELEASES, by default 'trixie sid')
 #
 # Nothing is installed here: mmdebstrap(1) makes a system in a directory, in which ./bootstrap.sh does the rest, and removes it.  Who
-# is not root needs the package uidmap.  build/releases keeps the packages, and what was said.
+# is not root needs the package uidmap.  GCC and Node.js come from tools/toolchain.sh.
+# build/releases keeps the packages, and what was said.
 # shellcheck disable=SC2016  # for the shells that are started
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -22,8 +23,8 @@ if ! mmdebstrap=$(command -v mmdebstrap || ls "$BUILD/usr/bin/mmdebstrap" 2>/dev
 fi
 
 # There, as root.
-export INSIDE='cd /netflock && make="-s -k -j$(nproc) suite" && CC=clang sh bootstrap.sh $make && make -s clean && sh bootstrap.sh $make &&
-	echo "with gcc $(gcc -dumpfullversion), clang $(clang -dumpversion), hiredis $(pkg-config --modversion hiredis)" &&
+export INSIDE='cd /netflock && make="-s -k -j$(nproc) suite" && CC=clang-22 sh bootstrap.sh $make && make -s clean && sh bootstrap.sh $make &&
+	echo "with gcc $(gcc -dumpfullversion), clang $(clang-22 -dumpversion), hiredis $(pkg-config --modversion hiredis)" &&
 	exec tests/run "$@"'
 # Its directory, $1, becomes a file system of its own: without one nobody can mount anything there, and some tests do.  Some write
 # to /proc, which mmdebstrap mounts read-only.
@@ -31,15 +32,16 @@ export ROOT='mount --rbind "$1" "$1" && cd "$1" && mount -t proc proc proc && sh
 # Here, with its directory as $1.
 hook='exec >>"$SAID" 2>&1 </dev/null
 	mkdir "$1/netflock" && tar -c --exclude=./build . | tar -x --no-same-owner -C "$1/netflock"
+	tests/tools/toolchain.sh "$1" "$BUILD/toolchain"
 	cp "$BUILD"/packages/*.deb "$1/var/cache/apt/archives" 2>/dev/null
-	env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root CFLAGS="-O2 -g -Werror" unshare -m sh -c "$ROOT" sh "$1" "$INSIDE" sh $ARGUMENTS
+	env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root CFLAGS="-O2 -g -Werror" unshare -m sh -c "$ROOT" sh "$1" "$INSIDE" sh $ARGUMENTS
 	cp -n "$1"/var/cache/apt/archives/*.deb "$BUILD/packages"'
 
 failed=0
 for release in ${RELEASES:-trixie sid}; do
 	SAID=$BUILD/$release.log
 	: >"$SAID"
-	nice "$mmdebstrap" --variant=apt --include=clang --dpkgopt=force-unsafe-io --aptopt='Acquire::Check-Valid-Until "false"' \
+	nice "$mmdebstrap" --variant=apt --include=clang-22 --dpkgopt=force-unsafe-io --aptopt='Acquire::Check-Valid-Until "false"' \
 		--customize-hook="$hook" "$release" /dev/null "$mirror" >>"$SAID" 2>&1
 	result=$(grep -E '^[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$' "$SAID" || grep -m 1 -E '(^E|error): ' "$SAID")
 	echo "$release$(sed -n 's/^with / with /p' "$SAID"): $result"

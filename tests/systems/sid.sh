@@ -32,10 +32,10 @@ the_static_program_builds_and_runs() {
 }
 
 clang_has_no_warning() {
-	apt-get install -y -qq --no-install-recommends clang
+	apt-get install -y -qq --no-install-recommends clang-22
 	make -s clean
-	compile_all clang
-	refute_warning clang
+	compile_all clang-22
+	refute_warning clang-22
 }
 
 if [ $# = 2 ]; then

@@ -5,7 +5,6 @@
  * is set, only "children" fails, for as long as the file that it names exists.
  */
 #include <errno.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>

@@ -8,7 +8,6 @@
  *        query REDIS-CLI-ARG...
  */
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

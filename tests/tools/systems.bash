@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2016  # the caller sets $version and $release; text for another shell
-# Runs the steps of a test script in minimal Debian systems that mmdebstrap(1) makes.  Needs root and a Debian mirror.
+# Runs the steps of a test script in minimal Debian systems that mmdebstrap(1) makes.  Needs root, a Debian mirror and micromamba.
 # Source it at the top of the source tree, with $version set.  Call systems_setup, and then for each $release:
 # unpack_source, new_system, and step for each step.  End with tap_finish.
 #
@@ -25,7 +25,7 @@ unpack_source() {
 	tar -xmf "build/netflock-$version.tar.gz" -C "$work/$release" || exit
 }
 
-# A bare system of $release in $work/system.
+# A bare system of $release in $work/system.  Only sid has a compiler of its own that is new enough.
 new_system() {
 	if [ ! -e "$cache/$release.tar" ]; then
 		mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --aptopt='Acquire::Check-Valid-Until "false"' \
@@ -36,6 +36,7 @@ new_system() {
 	mkdir "$work/system"
 	tar -xf "$cache/$release.tar" -C "$work/system" || exit
 	cp /etc/resolv.conf "$work/system/etc"
+	[ "$release" = sid ] || tests/tools/toolchain.sh "$work/system" "$cache/toolchain" || exit
 }
 
 # step NAME: run the script in the system with the arguments VERSION and NAME.  Its mounts and processes end with it.
@@ -44,7 +45,7 @@ step() {
 	# The system is moved to the root of the step's mount namespace, because a plain chroot has no user namespaces.
 	local enter='mount --bind "$1" "$1" && cd "$1" && mount -t proc proc proc && mount --rbind /dev dev && mount --rbind /sys sys &&
 		mount --bind "$2" srv && mount --bind "$3" var/cache/apt/archives && shift 3 && mount --move . / && exec chroot . "$@"'
-	env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp DEBIAN_FRONTEND=noninteractive unshare -mpf --kill-child \
+	env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp DEBIAN_FRONTEND=noninteractive unshare -mpf --kill-child \
 		sh -c "$enter" sh "$work/system" "$work/$release" "$cache/archives" \
 		bash "/srv/netflock-$version/tests/systems/$suite.sh" "$version" "$1" >"$log" 2>&1 </dev/null
 	tap_result $? "$release: ${1//_/ } ($((SECONDS - started)) s)" "$log:"$'\n'"$(tail -n 15 "$log")"

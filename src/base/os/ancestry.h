@@ -13,7 +13,6 @@
 #ifndef ANCESTRY_H
 #define ANCESTRY_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Whether this process is detached from the job of the netflock process PID. */

@@ -21,7 +21,7 @@ first_operand(char *words)
 	char *rest = NULL;
 
 	for (const char *word = strtok_r(words, SPACES, &rest); word != NULL;
-	     word = strtok_r(NULL, SPACES, &rest)) {
+	    word = strtok_r(NULL, SPACES, &rest)) {
 		if (*word == '-' || strpbrk(word, "\\'\"$#") != NULL ||
 		    strncmp(word, "PATH=", strlen("PATH=")) == 0)
 			break;

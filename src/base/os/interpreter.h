@@ -3,8 +3,6 @@
 #ifndef INTERPRETER_H
 #define INTERPRETER_H
 
-#include <stdbool.h>
-
 #define INTERPRETER_SIZE 256 /* the kernel reads no more of a "#!" line */
 
 struct interpreter {

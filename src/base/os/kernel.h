@@ -6,8 +6,6 @@
 #ifndef KERNEL_H
 #define KERNEL_H
 
-#include <stdbool.h>
-
 bool kernel_is_gvisor(void);
 
 #endif

@@ -3,7 +3,6 @@
 #ifndef TASK_H
 #define TASK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

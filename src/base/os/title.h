@@ -9,7 +9,6 @@
 #ifndef TITLE_H
 #define TITLE_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /*

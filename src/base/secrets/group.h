@@ -11,7 +11,6 @@
 #ifndef GROUP_H
 #define GROUP_H
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/types.h>
 

@@ -11,8 +11,6 @@
 #ifndef PASSWORD_H
 #define PASSWORD_H
 
-#include <stdbool.h>
-
 #include "base/secrets/stamp.h"
 
 struct failure;

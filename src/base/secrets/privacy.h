@@ -13,8 +13,6 @@
 #ifndef PRIVACY_H
 #define PRIVACY_H
 
-#include <stdbool.h>
-
 /* Make this process undumpable. */
 void privacy_protect(void);
 /* Make process 1 dumpable, unless SCRUB: jobs must not learn the password. */

@@ -15,7 +15,6 @@
 #ifndef SECRET_H
 #define SECRET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

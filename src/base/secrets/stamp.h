@@ -8,7 +8,6 @@
 #ifndef STAMP_H
 #define STAMP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct stamp {

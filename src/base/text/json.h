@@ -10,7 +10,6 @@
 #ifndef JSON_H
 #define JSON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

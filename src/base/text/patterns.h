@@ -8,7 +8,6 @@
 #define PATTERNS_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 /* Whether LIST has a pattern, and each of them can match an absolute path. */
 bool patterns_are_valid(const char *list);

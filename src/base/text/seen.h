@@ -18,7 +18,6 @@
 #ifndef SEEN_H
 #define SEEN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct seen;

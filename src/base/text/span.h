@@ -4,7 +4,6 @@
 #ifndef SPAN_H
 #define SPAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define SPAN_SPACE " \t\r\n"

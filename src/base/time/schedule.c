@@ -154,7 +154,7 @@ take_expression(struct expression *e, struct span *list, struct failure *f)
 	if (expand_nickname(&text, f) == -1)
 		return -1;
 	for (struct span left = text; (word = span_take_word(&left)).len > 0;
-	     count++)
+	    count++)
 		words[count % FIELDS] = word;
 	if (count != FIELDS)
 		return failure_set(f, STATUS_USAGE,

@@ -13,7 +13,6 @@
 #ifndef SCHEDULE_H
 #define SCHEDULE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/text/span.h"

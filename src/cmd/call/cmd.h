@@ -7,7 +7,6 @@
 #ifndef CMD_H
 #define CMD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error/status.h"

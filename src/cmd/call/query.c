@@ -28,7 +28,7 @@ query_of(const struct options *o)
 }
 
 int
-query_open(struct operator* server, const struct query *q)
+query_open(struct operator *server, const struct query *q)
 {
 	int64_t io_ms = q->server->io_ms >= 0 ? q->server->io_ms : IO_MS;
 	struct session_settings settings =

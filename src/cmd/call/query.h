@@ -6,7 +6,6 @@
 #ifndef QUERY_H
 #define QUERY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

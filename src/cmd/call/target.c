@@ -43,7 +43,7 @@ target_covers(const char *glob, const char *prefix)
 
 enum result
 target_find_crontab(
-    struct operator* server, const char *name, bool *found, struct failure *f)
+    struct operator *server, const char *name, bool *found, struct failure *f)
 {
 	const struct roster_request request = { .operation = ROSTER_READ };
 	struct failure why = { .status = STATUS_INTERNAL };
@@ -60,7 +60,7 @@ target_find_crontab(
 
 bool
 target_is_crontab_instead(
-    struct operator* server, const char *name, const struct failure *f)
+    struct operator *server, const char *name, const struct failure *f)
 {
 	struct failure ignored;
 	bool found = false;

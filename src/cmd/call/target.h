@@ -3,8 +3,6 @@
 #ifndef TARGET_H
 #define TARGET_H
 
-#include <stdbool.h>
-
 #include "base/error/result.h"
 
 struct failure;

@@ -77,7 +77,7 @@ count_lines(const struct crontab_job *job, struct span times)
 	size_t count = 0;
 
 	for (const struct crontab_line *line = job->last_line; line != NULL;
-	     line = line->previous)
+	    line = line->previous)
 		count += span_is(times, line->times);
 	return count;
 }

@@ -3,8 +3,6 @@
 #ifndef SYSTEM_FLOCK_H
 #define SYSTEM_FLOCK_H
 
-#include <stdbool.h>
-
 /* The call that the link leaves to it. */
 struct system_flock {
 	char **argv;	    /* the whole command line */

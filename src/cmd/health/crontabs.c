@@ -19,7 +19,7 @@ by_name(const void *left, const void *right)
 }
 
 enum result
-crontabs_read(struct operator* server, enum roster_operation operation,
+crontabs_read(struct operator *server, enum roster_operation operation,
     struct roster *roster, struct failure *f)
 {
 	const struct roster_request request = { .operation = operation };
@@ -43,7 +43,7 @@ is_draining(const struct snapshot *lock)
 }
 
 enum result
-crontabs_each_job(struct operator* server, const struct roster *roster,
+crontabs_each_job(struct operator *server, const struct roster *roster,
     const struct crontabs_visitor *visitor, struct failure *f)
 {
 	const struct lines *names = &roster->names;

@@ -3,8 +3,6 @@
 #ifndef HEALTH_H
 #define HEALTH_H
 
-#include <stdbool.h>
-
 struct json;
 struct snapshot_pause;
 struct text;

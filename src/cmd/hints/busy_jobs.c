@@ -67,7 +67,7 @@ report_jobs(
 	const struct crontabs_visitor visitor = {
 		.job = add_job, .draining = add_job, .arg = &r
 	};
-	struct operator* server = request->server;
+	struct operator *server = request->server;
 	bool summaries = server->summaries, no_runs = server->no_runs;
 	struct failure f = { .status = STATUS_INTERNAL };
 	enum result result;

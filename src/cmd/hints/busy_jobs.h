@@ -4,8 +4,6 @@
 #ifndef BUSY_JOBS_H
 #define BUSY_JOBS_H
 
-#include <stdbool.h>
-
 struct connection;
 struct operator;
 

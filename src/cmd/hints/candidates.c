@@ -22,7 +22,7 @@ static bool
 ends_with(const char *name, const char *end)
 {
 	for (const char *slash = strchr(name, '/'); slash != NULL;
-	     slash = strchr(slash + 1, '/'))
+	    slash = strchr(slash + 1, '/'))
 		if (stands_for(end, slash + 1))
 			return true;
 	return false;
@@ -102,7 +102,7 @@ candidates_add(struct candidates *c, const char *name, bool in_use)
 	c->rank = rank;
 	snprintf(added.name, sizeof(added.name), "%s", name);
 	for (at = shown_count(c); at > 0 && precedes(&added, &c->first[at - 1]);
-	     at--)
+	    at--)
 		if (at < CANDIDATES_SHOWN)
 			c->first[at] = c->first[at - 1];
 	if (at < CANDIDATES_SHOWN)

@@ -8,7 +8,6 @@
 #ifndef CANDIDATES_H
 #define CANDIDATES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error/limits.h"

@@ -8,8 +8,6 @@
 #ifndef GUESS_H
 #define GUESS_H
 
-#include <stdbool.h>
-
 struct failure;
 struct job;
 struct options_typed;

@@ -9,7 +9,7 @@
 #include "lock/operator.h"
 
 bool
-lookup_begin(struct lookup *l, struct operator* server)
+lookup_begin(struct lookup *l, struct operator *server)
 {
 	*l = (struct lookup){ .server = server,
 		.timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC),

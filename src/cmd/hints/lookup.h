@@ -10,7 +10,6 @@
 #ifndef LOOKUP_H
 #define LOOKUP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct operator;

@@ -51,7 +51,7 @@ is_held_by_others(const struct probe *p, const struct snapshot *lock)
 
 /* Call operator_close() in any case. */
 static bool
-open_server(const struct probe *p, struct operator* server)
+open_server(const struct probe *p, struct operator *server)
 {
 	const struct connection *c = &p->spec->server;
 	int64_t io_ms =
@@ -112,7 +112,7 @@ probe_lock(struct job *job, const char *name)
 /* Open SERVER, and look for the schedule of NAME.  Close it in any case. */
 static enum presence
 find_schedule(
-    const struct job_spec *spec, const char *name, struct operator* server)
+    const struct job_spec *spec, const char *name, struct operator *server)
 {
 	const struct job_budget budget = { .wait_ms = spec->waiting.wait_ms,
 		.connect_ms = spec->server.connect_ms };
@@ -134,7 +134,7 @@ find_schedule(
 }
 
 static enum presence
-find_roster(struct operator* server, struct roster *roster)
+find_roster(struct operator *server, struct roster *roster)
 {
 	const struct roster_request request = { .operation = ROSTER_READ };
 	struct failure ignored;

@@ -3,8 +3,6 @@
 #ifndef PROBE_H
 #define PROBE_H
 
-#include <stdbool.h>
-
 #include "base/error/result.h"
 
 struct job;

@@ -121,7 +121,7 @@ read_channel_lock(const char *name, const struct key_peek *peek)
 
 struct protocols_found
 protocols_suggest(
-    struct operator* server, const struct query *q, const char *name)
+    struct operator *server, const struct query *q, const char *name)
 {
 	char prefixed[NETFLOCK_KEY], native[NETFLOCK_KEY];
 	const char *const keys[KEY_PEEK_KEYS] = { name, prefixed, native };

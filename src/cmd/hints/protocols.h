@@ -6,8 +6,6 @@
 #ifndef PROTOCOLS_H
 #define PROTOCOLS_H
 
-#include <stdbool.h>
-
 struct operator;
 struct query;
 

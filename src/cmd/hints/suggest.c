@@ -125,7 +125,7 @@ static void
 inspect(struct search *s, const char *name,
     void (*take)(void *search, const struct view *v))
 {
-	struct operator* server = s->lookup->server;
+	struct operator *server = s->lookup->server;
 	struct failure ignored;
 	struct snapshot lock;
 	struct view v;
@@ -144,7 +144,7 @@ search_crontab(struct search *s)
 	const struct crontabs_visitor visitor = {
 		.job = add_candidate, .draining = add_candidate, .arg = s
 	};
-	struct operator* server = s->lookup->server;
+	struct operator *server = s->lookup->server;
 	struct roster roster = { .name = s->candidates.typed };
 	struct failure ignored;
 
@@ -210,7 +210,7 @@ search_all(struct search *s)
 	if (!s->lookup->server->walked && !s->protocols.cannot_list)
 		walk_all(s);
 	for (size_t at = 0; at < locks->len && !locks->failed;
-	     at += strlen(locks->data + at) + 1)
+	    at += strlen(locks->data + at) + 1)
 		candidates_add(&s->candidates, locks->data + at + 1,
 		    locks->data[at] == '+');
 }
@@ -276,13 +276,13 @@ answer_each(struct suggest *s, const struct lookup *lookup,
     void (*give)(struct suggest *, const struct lookup *, const char *))
 {
 	for (size_t at = 0;
-	     at < names->len && !names->failed && lookup_has_time(lookup);
-	     at += strlen(names->data + at) + 1)
+	    at < names->len && !names->failed && lookup_has_time(lookup);
+	    at += strlen(names->data + at) + 1)
 		give(s, lookup, names->data + at);
 }
 
 void
-suggest_finish(struct suggest *s, struct operator* server)
+suggest_finish(struct suggest *s, struct operator *server)
 {
 	struct lookup lookup;
 

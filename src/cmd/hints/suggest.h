@@ -15,8 +15,6 @@
 #ifndef SUGGEST_H
 #define SUGGEST_H
 
-#include <stdbool.h>
-
 #include "base/text/text.h"
 
 struct operator;

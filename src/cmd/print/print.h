@@ -3,7 +3,6 @@
 #ifndef PRINT_H
 #define PRINT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -11,7 +11,6 @@
 #ifndef TABLE_H
 #define TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/text/text.h"

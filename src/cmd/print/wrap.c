@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "cmd/print/wrap.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/text/utf8.h"

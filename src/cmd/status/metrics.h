@@ -9,7 +9,6 @@
 #ifndef METRICS_H
 #define METRICS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct metrics_lock;

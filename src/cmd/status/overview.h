@@ -6,7 +6,6 @@
 #ifndef OVERVIEW_H
 #define OVERVIEW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct connection;

@@ -7,8 +7,6 @@
 #ifndef SCOPE_H
 #define SCOPE_H
 
-#include <stdbool.h>
-
 struct connection;
 struct json;
 struct status_mode;

@@ -21,7 +21,6 @@
 #ifndef CMD_STATUS_H
 #define CMD_STATUS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -16,7 +16,7 @@ count_due_lines(const struct crontab_job *job, int64_t due_ms)
 	size_t count = 0;
 
 	for (const struct crontab_line *line = job->last_line; line != NULL;
-	     line = line->previous) {
+	    line = line->previous) {
 		s.text = span_of(line->times);
 		count += schedule_latest(&s, due_ms) == due_ms;
 	}

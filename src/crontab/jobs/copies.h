@@ -12,7 +12,6 @@
 #ifndef CRONTAB_COPIES_H
 #define CRONTAB_COPIES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,8 +3,6 @@
 #ifndef CRONTAB_OVERRUN_H
 #define CRONTAB_OVERRUN_H
 
-#include <stdbool.h>
-
 struct report;
 struct start;
 

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -63,7 +62,7 @@ cgroup_has_room(size_t tasks)
 		return true;
 	group += strcspn(group, "/");
 	for (end = strchr(group, '\n'); end != NULL;
-	     end = strrchr(group, '/')) {
+	    end = strrchr(group, '/')) {
 		size_t max;
 
 		*end = '\0';

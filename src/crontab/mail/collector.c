@@ -50,7 +50,7 @@ drain(struct collector *c)
 		return;
 	ioctl(end.fd, FIONREAD, &left);
 	for (; left > 0 && (n = read(end.fd, data, sizeof(data))) > 0;
-	     left -= (int)n)
+	    left -= (int)n)
 		spool_add(&c->spool, data, (size_t)n);
 	if (poll(&end, 1, 0) != 1 || (end.revents & POLLIN) != 0)
 		return;

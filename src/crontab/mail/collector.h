@@ -35,7 +35,7 @@ struct collector_links {
 	struct signals *stops;
 };
 
-_Noreturn void collector_run(
+[[noreturn]] void collector_run(
     const struct mail_source *source, struct collector_links links);
 
 #endif

@@ -3,8 +3,6 @@
 #ifndef CRONTAB_ROUTE_H
 #define CRONTAB_ROUTE_H
 
-#include <stdbool.h>
-
 struct route_facts {
 	bool loop;
 	bool has_sendmail;

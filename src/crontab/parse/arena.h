@@ -3,7 +3,6 @@
 #ifndef CRONTAB_ARENA_H
 #define CRONTAB_ARENA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct arena {

@@ -168,7 +168,7 @@ is_repeated(const struct crontab_job *job)
 
 	last.text = span_of(job->last_line->times);
 	for (int i = 0; i < SEARCH_STEPS && earlier.text.len > 0 && time > 0;
-	     i++) {
+	    i++) {
 		int64_t due = schedule_next(&last, time - 1);
 
 		time = due > 0 ? schedule_next(&earlier, due - 1) : 0;

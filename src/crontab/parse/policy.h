@@ -3,8 +3,6 @@
 #ifndef CRONTAB_POLICY_H
 #define CRONTAB_POLICY_H
 
-#include <stdbool.h>
-
 struct job_spec;
 
 /* Like -s, --as-cron overrides netflock.conf, but not the command line. */

@@ -6,8 +6,6 @@
 #ifndef CRONTAB_TIMES_H
 #define CRONTAB_TIMES_H
 
-#include <stdbool.h>
-
 /*
  * If TIMES is invalid only because of such parts, remove them in place.
  * Returns whether it has changed.

@@ -84,7 +84,7 @@ variables_list(struct variable *last)
 	char **list = calloc(last->number + 1, sizeof(*list)), **next = list;
 
 	for (struct variable *v = last; list != NULL && v != NULL;
-	     v = v->previous)
+	    v = v->previous)
 		if (v->replaced_by > last->number)
 			*next++ = v->entry;
 	return list;

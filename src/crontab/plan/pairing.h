@@ -6,7 +6,6 @@
 #ifndef CRONTAB_PAIRING_H
 #define CRONTAB_PAIRING_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Times are ms since 1970, or 0 if there is none. */

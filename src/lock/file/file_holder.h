@@ -8,7 +8,6 @@
 #ifndef FILE_HOLDER_H
 #define FILE_HOLDER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #include "lock/file/file_name.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

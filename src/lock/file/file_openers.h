@@ -6,7 +6,6 @@
 #ifndef FILE_OPENERS_H
 #define FILE_OPENERS_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct proc_listing;

@@ -9,8 +9,6 @@
 #ifndef FILE_WAIT_H
 #define FILE_WAIT_H
 
-#include <stdbool.h>
-
 #include "lock/file/file_name.h"
 
 struct file_wait;

@@ -8,7 +8,7 @@
 
 /* Those of the default user, or of the protocol's users in security.md. */
 static const char *
-presumed_commands(const struct operator* server)
+presumed_commands(const struct operator *server)
 {
 	if (session_effective_login(server->session).user == NULL)
 		return "GETRANGE PUBSUB";
@@ -17,7 +17,7 @@ presumed_commands(const struct operator* server)
 
 /* The caller frees the reply, which is NULL after a failure. */
 static struct reply *
-call(struct operator* server, size_t nkeys, const char **argv, size_t argc)
+call(struct operator *server, size_t nkeys, const char **argv, size_t argc)
 {
 	struct session_request request = { .script = &script_key_peek,
 		.nkeys = nkeys,
@@ -33,7 +33,7 @@ call(struct operator* server, size_t nkeys, const char **argv, size_t argc)
 
 /* VALUE is nil if KEY is on another node, which a declared key reaches. */
 static void
-read_value(struct operator* server, const char *key, const struct reply *value,
+read_value(struct operator *server, const char *key, const struct reply *value,
     struct key_peek_value *out)
 {
 	const char *argv[] = { key, presumed_commands(server), "", key };
@@ -50,7 +50,7 @@ read_value(struct operator* server, const char *key, const struct reply *value,
 }
 
 struct key_peek
-key_peek(struct operator* server, const char *channel,
+key_peek(struct operator *server, const char *channel,
     const char *const keys[static KEY_PEEK_KEYS])
 {
 	const char *argv[] = { presumed_commands(server), channel, keys[0],

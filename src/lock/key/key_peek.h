@@ -3,7 +3,6 @@
 #ifndef KEY_PEEK_H
 #define KEY_PEEK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "lock/key/key_client.h"

@@ -35,7 +35,7 @@ struct candidate {
 #define BATCH 256 /* locks that are asked for in one write */
 
 struct batch {
-	struct operator* server;
+	struct operator *server;
 	struct operator_walk *walk;
 	size_t count; /* of the candidates */
 	const char *argv[2 * READS * BATCH];
@@ -419,7 +419,7 @@ batch_add(struct batch *b, const char *key, bool suspect, struct failure *f)
 }
 
 struct batch *
-batch_new(struct operator* a, struct operator_walk *walk)
+batch_new(struct operator *a, struct operator_walk *walk)
 {
 	struct batch *b = malloc(sizeof(*b) + BATCH * sizeof(*b->candidates));
 

@@ -15,7 +15,7 @@
 #define WORDS 6	  /* of a request for one of them */
 
 struct requests {
-	struct operator* server;
+	struct operator *server;
 	struct roster_job *jobs[BATCH];
 	size_t count;
 	size_t offset;	   /* of the first job that send_here() has sent */
@@ -86,7 +86,7 @@ fill(struct requests *batch, const char *prefix, struct roster_jobs *jobs)
 	}
 	word = batch->words.data;
 	for (size_t i = 0; !batch->words.failed && i < WORDS * batch->count;
-	     i++) {
+	    i++) {
 		batch->argv[i] = word;
 		word += strlen(word) + 1;
 	}
@@ -132,7 +132,7 @@ static enum result
 send_here(
     struct requests *batch, size_t offset, size_t count, struct failure *f)
 {
-	struct operator* a = batch->server;
+	struct operator *a = batch->server;
 	struct session_batch q = { .kind = SESSION_ASK,
 		.script = &script_enlist,
 		.nkeys = 1,
@@ -155,7 +155,7 @@ send_here(
 static enum result
 send_first(struct requests *batch, struct failure *f)
 {
-	struct operator* a = batch->server;
+	struct operator *a = batch->server;
 	struct roster_job *job = batch->jobs[0];
 	struct session_request q = { .script = &script_enlist,
 		.nkeys = 1,
@@ -191,7 +191,7 @@ has_answer(const struct requests *batch)
 
 /* Send batches until one fails. */
 static enum result
-send_pending(struct operator* a, struct roster_jobs *jobs, struct failure *f)
+send_pending(struct operator *a, struct roster_jobs *jobs, struct failure *f)
 {
 	struct requests batch = { .server = a };
 	enum result result = RESULT_OK;
@@ -222,14 +222,14 @@ send_pending(struct operator* a, struct roster_jobs *jobs, struct failure *f)
 }
 
 static bool
-has_lost_node(const struct operator* a, enum result result)
+has_lost_node(const struct operator *a, enum result result)
 {
 	return (result == RESULT_TIMEOUT || result == RESULT_BROKEN) &&
 	       session_in_cluster(a->session);
 }
 
 enum result
-enlist_jobs(struct operator* a, struct roster_jobs *jobs, struct failure *f)
+enlist_jobs(struct operator *a, struct roster_jobs *jobs, struct failure *f)
 {
 	bool may_retry = a->unreachable.len == 0, incomplete = false;
 	enum result result = send_pending(a, jobs, f);

@@ -32,7 +32,7 @@ struct key {
 
 /* One reply of SCAN. */
 struct page {
-	struct operator* server;
+	struct operator *server;
 	struct operator_walk *walk;
 	struct batch *batch;
 	struct key *keys;
@@ -141,7 +141,7 @@ read_keys(struct page *p, struct failure *f)
 	enum result result = check_types(p, f);
 
 	for (size_t i = 0; i < p->count && result == RESULT_OK && !walk->done;
-	     i++) {
+	    i++) {
 		const struct key *key = &p->keys[i];
 
 		if (key->part == PARTS_FOREIGN)
@@ -164,7 +164,7 @@ read_deferred(struct page *p, struct failure *f)
 	if (keys->failed)
 		return lock_fail(f, STATUS_OS, "out of memory");
 	for (size_t at = 0; at < keys->len && result == RESULT_OK;
-	     at += strlen(keys->data + at) + 1)
+	    at += strlen(keys->data + at) + 1)
 		result = batch_add(p->batch, keys->data + at, false, f);
 	return result == RESULT_OK ? batch_flush(p->batch, f) : result;
 }
@@ -186,7 +186,7 @@ read_page(struct page *p, const struct reply *reply, struct failure *f)
 }
 
 enum result
-netflock_list(struct operator* a, struct operator_walk *walk, struct failure *f)
+netflock_list(struct operator *a, struct operator_walk *walk, struct failure *f)
 {
 	struct page p = { .server = a, .walk = walk };
 	char match[LIMIT_PREFIX + 8];

@@ -12,7 +12,6 @@
 #ifndef SPLIT_H
 #define SPLIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/error/limits.h"

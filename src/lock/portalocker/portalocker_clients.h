@@ -7,7 +7,6 @@
 #ifndef PORTALOCKER_CLIENTS_H
 #define PORTALOCKER_CLIENTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error/limits.h"

@@ -6,8 +6,6 @@
 #ifndef CLUSTER_H
 #define CLUSTER_H
 
-#include <stdbool.h>
-
 struct where;
 
 #define CLUSTER_HOST 256

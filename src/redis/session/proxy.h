@@ -6,7 +6,6 @@
 #ifndef PROXY_H
 #define PROXY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct failure;

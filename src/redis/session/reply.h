@@ -8,7 +8,6 @@
 #ifndef REPLY_H
 #define REPLY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

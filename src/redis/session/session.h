@@ -21,7 +21,6 @@
 #ifndef SESSION_H
 #define SESSION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -16,7 +16,6 @@
 #ifndef SESSION_INNER_H
 #define SESSION_INNER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -12,8 +12,6 @@
 #ifndef SESSION_LOGIN_H
 #define SESSION_LOGIN_H
 
-#include <stdbool.h>
-
 struct password;
 struct session;
 

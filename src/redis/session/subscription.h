@@ -9,7 +9,6 @@
 #ifndef SUBSCRIPTION_H
 #define SUBSCRIPTION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -13,7 +13,6 @@
 #define TRANSPORT_H
 
 #include <poll.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,8 +9,6 @@
 #ifndef PEM_CACHE_H
 #define PEM_CACHE_H
 
-#include <stdbool.h>
-
 #include "base/secrets/stamp.h"
 
 struct failure;

@@ -18,7 +18,6 @@
 #ifndef TLS_H
 #define TLS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

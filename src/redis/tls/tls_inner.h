@@ -97,7 +97,7 @@
 	CALL(X509_verify_cert_error_string)
 
 struct tls_calls {
-#define CALL(name) __typeof__(name) *(name);
+#define CALL(name) typeof(name) *(name);
 	TLS_CALLS(CALL)
 #undef CALL
 	BIO_METHOD *method; /* how we read and write a socket */

@@ -83,7 +83,7 @@ static const STACK_OF(CONF_VALUE) * find_policy(CONF *file, const char *path)
 	if (NCONF_load(file, path, NULL) <= 0)
 		return NULL;
 	for (size_t i = 0;
-	     section != NULL && i < sizeof(chain) / sizeof(*chain); i++)
+	    section != NULL && i < sizeof(chain) / sizeof(*chain); i++)
 		section = NCONF_get_string(file, section, chain[i]);
 	return section != NULL ? NCONF_get_section(file, section) : NULL;
 }

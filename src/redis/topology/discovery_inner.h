@@ -8,7 +8,6 @@
 #ifndef DISCOVERY_INNER_H
 #define DISCOVERY_INNER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error/failure.h"

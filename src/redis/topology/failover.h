@@ -3,7 +3,6 @@
 #ifndef FAILOVER_H
 #define FAILOVER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct session;

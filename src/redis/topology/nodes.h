@@ -6,7 +6,6 @@
 #ifndef NODES_H
 #define NODES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

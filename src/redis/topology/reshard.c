@@ -54,7 +54,7 @@ read_nodes(struct reshard *r, const char *text, struct nodes **nodes)
 
 	r->migrating |= migrating;
 	for (struct span left = span_of(text); left.len > 0;
-	     left = span_from(left, 1)) {
+	    left = span_from(left, 1)) {
 		struct span line = span_until(left, "\n", &left), words[WORDS];
 		struct node node;
 		int64_t epoch;

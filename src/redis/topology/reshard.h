@@ -19,7 +19,6 @@
 #ifndef RESHARD_H
 #define RESHARD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/error/result.h"

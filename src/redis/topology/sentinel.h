@@ -10,7 +10,6 @@
 #ifndef SENTINEL_H
 #define SENTINEL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct reply;

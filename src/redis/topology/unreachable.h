@@ -8,8 +8,6 @@
 #ifndef UNREACHABLE_H
 #define UNREACHABLE_H
 
-#include <stdbool.h>
-
 struct reply;
 struct session;
 struct text;

@@ -21,7 +21,7 @@ struct answer {
 	struct resolve_list list;
 };
 
-_Static_assert(sizeof(struct answer) <= 4096, "answer exceeds PIPE_BUF");
+static_assert(sizeof(struct answer) <= 4096, "answer exceeds PIPE_BUF");
 
 static int
 look_up(const struct url *url, int flags, struct resolve_list *list)

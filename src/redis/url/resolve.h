@@ -12,7 +12,6 @@
 #define RESOLVE_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <sys/socket.h>
 #include <sys/types.h>
 #include <sys/un.h>

@@ -20,7 +20,6 @@
 #ifndef URL_H
 #define URL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

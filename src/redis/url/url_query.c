@@ -46,7 +46,7 @@ static bool
 is_among(struct span word, const char *list)
 {
 	for (struct span rest = span_of(list); rest.len > 0;
-	     rest = span_from(rest, 1)) {
+	    rest = span_from(rest, 1)) {
 		struct span one = span_until(rest, ",", &rest);
 
 		if (one.len == word.len &&

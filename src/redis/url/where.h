@@ -11,7 +11,6 @@
 #ifndef WHERE_H
 #define WHERE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "redis/url/resolve.h"

@@ -20,8 +20,6 @@
 #ifndef HOLDERS_H
 #define HOLDERS_H
 
-#include <stdbool.h>
-
 struct failure;
 struct marker;
 struct witness;

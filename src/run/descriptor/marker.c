@@ -13,7 +13,7 @@
 #include "base/error/failure.h"
 #include "base/os/proc.h"
 
-_Static_assert(sizeof(off_t) == 8, "compile with _FILE_OFFSET_BITS=64");
+static_assert(sizeof(off_t) == 8, "compile with _FILE_OFFSET_BITS=64");
 
 /* A marker is at FIRST + (tag, random bits); its state bytes follow. */
 #define RANDOM_BITS 30

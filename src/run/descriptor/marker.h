@@ -17,7 +17,6 @@
 #ifndef MARKER_H
 #define MARKER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

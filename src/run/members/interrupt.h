@@ -10,7 +10,6 @@
 #define INTERRUPT_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/os/signal_names.h"

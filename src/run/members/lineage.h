@@ -16,7 +16,6 @@
 #ifndef LINEAGE_H
 #define LINEAGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

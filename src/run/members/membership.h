@@ -10,8 +10,6 @@
 #ifndef MEMBERSHIP_H
 #define MEMBERSHIP_H
 
-#include <stdbool.h>
-
 enum membership {
 	MEMBERSHIP_ATTACHED, /* an interruption stops it */
 	MEMBERSHIP_DETACHED, /* it then runs on, and keeps the lock */

@@ -6,7 +6,6 @@
 #ifndef SCAN_H
 #define SCAN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -3,7 +3,6 @@
 #ifndef TRAITS_H
 #define TRAITS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

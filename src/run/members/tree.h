@@ -11,7 +11,6 @@
 #ifndef TREE_H
 #define TREE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

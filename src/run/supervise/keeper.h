@@ -11,6 +11,6 @@
 struct loop_job;
 
 /* Call it in the front's child. */
-_Noreturn void keeper_main(const struct loop_job *job, int channel);
+[[noreturn]] void keeper_main(const struct loop_job *job, int channel);
 
 #endif

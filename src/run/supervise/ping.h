@@ -12,7 +12,6 @@
 #ifndef PING_H
 #define PING_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

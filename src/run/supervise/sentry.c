@@ -26,7 +26,7 @@
  * The sentry keeps the front's descriptors and signal mask.  That delays
  * nothing, because it dies with the front.
  */
-static _Noreturn void
+[[noreturn]] static void
 watch(struct sentry *s, pid_t front)
 {
 	const struct timespec no_wait = { 0, 0 };
@@ -99,7 +99,7 @@ await_reaping(pid_t script, struct pollfd *owners)
  * It ends with the script, so that later signals do not count.  It also ends
  * when the front and the keeper have died, which closes the pipe on its stdin.
  */
-static _Noreturn void
+[[noreturn]] static void
 watch_script(struct sentry *s, const struct observer *script,
     struct moment_cell *signalled)
 {
@@ -116,7 +116,7 @@ watch_script(struct sentry *s, const struct observer *script,
 		if (interrupt_is_stop_signal(number))
 			sigaddset(&set, number);
 	for (int fd = signalfd(-1, &set, SFD_CLOEXEC);
-	     fds[0].revents == 0 && fds[1].revents == 0;) {
+	    fds[0].revents == 0 && fds[1].revents == 0;) {
 		deadline_poll(fds, 2, fd, DEADLINE_NEVER);
 		record(s, signalled, &set);
 	}

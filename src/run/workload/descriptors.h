@@ -6,7 +6,6 @@
 #ifndef DESCRIPTORS_H
 #define DESCRIPTORS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Close *FD unless it is -1, and set it to -1. */

@@ -11,8 +11,6 @@
 #ifndef INIT_H
 #define INIT_H
 
-#include <stdbool.h>
-
 /* Whether a keeper that the caller starts may trace process 1. */
 bool init_is_stoppable(void);
 /*

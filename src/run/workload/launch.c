@@ -44,6 +44,7 @@ launch_start(struct launch *l)
 	signal(SIGCHLD, SIG_DFL); /* as util-linux does */
 	if (l->no_fork)
 		(void)execute(l, &errors);
+	/* NOLINTNEXTLINE(bugprone-unsafe-functions,cert-msc*) */
 	else if ((l->pid = vfork()) == 0)
 		_exit(execute(l, &errors));
 	if (l->pid == -1)

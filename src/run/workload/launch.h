@@ -9,7 +9,6 @@
 #ifndef LAUNCH_H
 #define LAUNCH_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct command;

@@ -10,7 +10,6 @@
 #ifndef MODES_H
 #define MODES_H
 
-#include <stdbool.h>
 #include <termios.h>
 
 struct modes {

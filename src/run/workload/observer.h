@@ -14,8 +14,6 @@
 #ifndef OBSERVER_H
 #define OBSERVER_H
 
-#include <stdbool.h>
-
 #include "run/members/tree.h"
 
 #define OBSERVER_RUNNING (-2)

@@ -10,8 +10,6 @@
 #ifndef PLATFORM_H
 #define PLATFORM_H
 
-#include <stdbool.h>
-
 #define PLATFORM_NO_PIDFD \
 	"pidfds are not available: --pid cannot watch a script"
 #define PLATFORM_USE_COMMAND "use 'netflock NAME COMMAND'"

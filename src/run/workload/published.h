@@ -8,7 +8,6 @@
 #ifndef PUBLISHED_H
 #define PUBLISHED_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct workload;

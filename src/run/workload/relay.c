@@ -232,7 +232,7 @@ serve(struct relay *r, int channel)
 }
 
 /* In the grandchild. */
-static _Noreturn void
+[[noreturn]] static void
 run(struct relay *r, int channel)
 {
 	static const uint64_t ends[2] = { UINT64_MAX, UINT64_MAX };

@@ -12,7 +12,6 @@
 #ifndef RELAY_H
 #define RELAY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

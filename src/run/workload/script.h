@@ -15,7 +15,6 @@
 #ifndef SCRIPT_H
 #define SCRIPT_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct failure;

@@ -9,7 +9,6 @@
 #ifndef SCRIPT_STDERR_H
 #define SCRIPT_STDERR_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct observer;

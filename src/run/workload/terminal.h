@@ -9,7 +9,6 @@
 #ifndef TERMINAL_H
 #define TERMINAL_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct signals_event;

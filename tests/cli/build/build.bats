@@ -56,6 +56,16 @@ assert_installs_what_was_built() {
 	assert_matches "$(built)" ' -static '
 }
 
+@test "make: a compiler that is too old is refused in one line, before anything is built" {
+	local row
+	for row in '__GNUC__=15 refused' '__clang_major__=21 refused' '__GNUC__=16 accepted' '__clang_major__=22 accepted'; do
+		run make_it -n CC="cc -undef -U__GNUC__ -D${row% *}"
+		if [ "${row#* }" = accepted ]; then assert_equal "$status" 0 "$row" && continue; fi
+		assert_equal "$status ${#lines[@]}" '2 1' "$row"
+		assert_matches "$output" 'netflock needs GCC 16 or clang 22'
+	done
+}
+
 @test "make check: what was built is tested; only another 'make', or other flags, build it anew" {
 	local before
 	make_it CC=./cc LDFLAGS=-static CPPFLAGS='-DX="a b"'

@@ -22,6 +22,6 @@ new_calls() { cc -E -dM -include sys/syscall.h - </dev/null | sed -nE 's/^#defin
 	done <<<"$calls" >"$old/numbers.c"
 	mapfile -t users < <(grep -rlE --include='*.c' "\b(SYS|__NR)_($(cut -d ' ' -f 1 <<<"$calls" | paste -sd '|'))\b" src tests/tools)
 	[ ${#users[@]} -gt 0 ]
-	cc -std=c11 -D_GNU_SOURCE -isystem "$old" -Isrc -fsyntax-only "${users[@]}"
-	cc -std=c11 -isystem "$old" -fsyntax-only -include src/run/workload/syscalls.h "$old/numbers.c"
+	cc -std=c23 -D_GNU_SOURCE -isystem "$old" -Isrc -fsyntax-only "${users[@]}"
+	cc -std=c23 -isystem "$old" -fsyntax-only -include src/run/workload/syscalls.h "$old/numbers.c"
 }

@@ -196,7 +196,7 @@ TEST(a_descriptor_is_known_by_its_pipe_or_by_its_fdinfo)
 	assert_false(proc_has_fdinfo(getpid(), fileno(file), "\t987654321\n"));
 	assert_int_equal(lseek(fileno(file), 987654321, SEEK_SET), 987654321);
 	for (int likely = -1; likely <= ends[1] && !kernel_is_gvisor();
-	     likely++)
+	    likely++)
 		assert_true(proc_has_fdinfo(getpid(), likely, "\t987654321\n"));
 	(void)fclose(file);
 	close(ends[0]);

@@ -191,10 +191,7 @@ TEST(lines_replace_the_earlier_ones_and_none_is_empty)
 	assert_null(l.all);
 }
 
-#define SIGNAL(word)                               \
-	{                                          \
-		.name = #word, .number = SIG##word \
-	}
+#define SIGNAL(word) { .name = #word, .number = SIG##word }
 
 TEST(every_signal_is_known_by_its_name)
 {

@@ -8,7 +8,6 @@
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -49,7 +48,7 @@ getppid(void)
 static struct report {
 	char text[64];
 	int number, other;
-} * report;
+} *report;
 
 static int
 status_of(pid_t child)
@@ -395,7 +394,7 @@ TEST(each_helper_is_known_by_its_title)
 	};
 
 	for (const struct helper *h = helpers;
-	     h < helpers + sizeof(helpers) / sizeof(*helpers); h++) {
+	    h < helpers + sizeof(helpers) / sizeof(*helpers); h++) {
 		assert_int_equal(in_child(read_own_title, h), 0);
 		assert_string_equal(report->text, h->name);
 		assert_int_equal(report->number, h->command);

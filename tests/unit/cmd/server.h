@@ -246,7 +246,7 @@ server_copy_roster(struct roster *copy, const struct roster *r, bool has_names)
 		.pause = {
 		    .current = r->pause.current, .until = r->pause.until } };
 	for (; copy->hosts != NULL && copy->host_count < r->host_count;
-	     copy->host_count++)
+	    copy->host_count++)
 		copy->hosts[copy->host_count] = r->hosts[copy->host_count];
 	text_put(&copy->pause.by, "ann@web1");
 	text_put(&copy->pause.why, "move");

@@ -31,7 +31,7 @@ static const struct invocation {
 	/* What is expected.  Times are in milliseconds after MINUTE. */
 	const char *events, *messages;
 	int status;
-} * current;
+} *current;
 
 static struct text events;
 static size_t waits;
@@ -416,7 +416,7 @@ static const struct ending {
 TEST(a_pass_gets_a_status_of_netflock_but_never_that_of_a_command)
 {
 	for (const struct ending *e = endings; e < endings + COUNT(endings);
-	     e++) {
+	    e++) {
 		struct start s = {
 			.call = &call, .name = "shop/a", .due_ms = MINUTE
 		};

@@ -32,7 +32,7 @@ answer(const char *request, struct failure *f)
 }
 
 static enum result
-inspect(struct operator* a, const char *name, int waiters,
+inspect(struct operator *a, const char *name, int waiters,
     struct snapshot *lock, struct failure *f)
 {
 	assert_string_equal(name, "a");
@@ -44,7 +44,7 @@ inspect(struct operator* a, const char *name, int waiters,
 }
 
 static enum result
-extend(struct operator* a, struct operator_extension *e, struct failure *f)
+extend(struct operator *a, struct operator_extension *e, struct failure *f)
 {
 	(void)a;
 	ADD_WORD(&changes, "extend %s %s %s #%" PRId64 " %" PRId64 "%s",
@@ -55,7 +55,7 @@ extend(struct operator* a, struct operator_extension *e, struct failure *f)
 }
 
 static enum result
-reset(struct operator* a, struct operator_removal *r, struct failure *f)
+reset(struct operator *a, struct operator_removal *r, struct failure *f)
 {
 	(void)a;
 	assert_non_null(strchr(r->by, '@'));
@@ -70,7 +70,8 @@ static const struct lock_operator requests = {
 	.inspect = inspect, .extend = extend, .reset = reset
 };
 static const struct lock_backend backend = {
-	.name = "native", .can = ~0U, .operator= & requests };
+	.name = "native", .can = ~0U, .operator = &requests
+};
 const struct lock_backend *const lock_backends[] = { &backend, NULL };
 
 static void

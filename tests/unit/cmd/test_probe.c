@@ -91,7 +91,7 @@ fill(struct snapshot *in, const struct stored *s, bool summaries)
 }
 
 static enum result
-answer(struct operator* a, const char *name, struct failure *f)
+answer(struct operator *a, const char *name, struct failure *f)
 {
 	bool denied = strncmp(name, "denied", 6) == 0;
 	bool slow = strcmp(name, "slow") == 0;
@@ -106,7 +106,7 @@ answer(struct operator* a, const char *name, struct failure *f)
 }
 
 static enum result
-inspect(struct operator* a, const char *name, int waiters, struct snapshot *in,
+inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
     struct failure *f)
 {
 	assert_int_equal(waiters, 0);
@@ -124,7 +124,7 @@ inspect(struct operator* a, const char *name, int waiters, struct snapshot *in,
 
 /* The crontabs are "shop" and "both". */
 static enum result
-read_roster(struct operator* a, const struct roster_request *q,
+read_roster(struct operator *a, const struct roster_request *q,
     struct roster *roster, struct failure *f)
 {
 	bool is_shop = strcmp(roster->name, "shop") == 0;
@@ -143,7 +143,7 @@ read_roster(struct operator* a, const struct roster_request *q,
 }
 
 static enum result
-list(struct operator* a, struct operator_walk *walk, struct failure *f)
+list(struct operator *a, struct operator_walk *walk, struct failure *f)
 {
 	bool more = true;
 
@@ -167,7 +167,7 @@ static int connections; /* that are open */
 static const char *connected_for;
 
 static int
-open_connection(struct operator* a, const struct session_settings *settings)
+open_connection(struct operator *a, const struct session_settings *settings)
 {
 	(void)a;
 	connections++;
@@ -175,7 +175,8 @@ open_connection(struct operator* a, const struct session_settings *settings)
 	return 0;
 }
 
-static void close_connection(struct operator* a)
+static void
+close_connection(struct operator *a)
 {
 	(void)a;
 	connections--;
@@ -196,7 +197,7 @@ open_job(void)
 {
 	spec = options_job_of_command(parsed);
 	backend = *spec.server.backend;
-	backend.operator= & operations;
+	backend.operator = &operations;
 	spec.server.backend = &backend;
 	job = (struct job){ .spec = &spec,
 		.server = &spec.server,
@@ -426,7 +427,8 @@ TEST(a_guess_is_refused_on_a_terminal_or_if_the_lock_is_held)
 }
 
 /* Open SERVER for the parsed call.  Requests may take an hour by default. */
-static void open_server(struct operator* server)
+static void
+open_server(struct operator *server)
 {
 	struct session_settings settings;
 
@@ -617,7 +619,7 @@ describe_crontab(struct text *out)
 	ADD_WORD(out, "instead=%d",
 	    target_is_crontab_instead(&server, name, &denied));
 	assert_false(target_is_crontab_instead(&server, name, &down));
-	backend.operator= & no_rosters;
+	backend.operator = &no_rosters;
 	assert_false(target_is_crontab_instead(&server, name, &denied));
 	operator_close(&server);
 }

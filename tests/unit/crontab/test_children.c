@@ -35,7 +35,7 @@ static struct observation {
 	bool leads_session, blocks_term, ignores_term, has_output;
 	int death_signal;
 	char title[16];
-} * observed;
+} *observed;
 
 static int
 run_job(const struct start *s)
@@ -154,7 +154,7 @@ static const struct ending {
 TEST(the_end_of_a_run_counts_for_the_pass_and_for_the_host)
 {
 	for (const struct ending *e = endings; e < endings + COUNT(endings);
-	     e++) {
+	    e++) {
 		struct start s;
 
 		begin(NULL, JOB("a") JOB("b"));

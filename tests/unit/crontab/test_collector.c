@@ -27,7 +27,7 @@ static struct trace {
 	char text[2048];
 	int64_t now_ms;
 	bool sender_leads_session;
-} * trace;
+} *trace;
 
 static struct mail_source source = {
 	.call = &call, .name = "shop/a", .command = "work"
@@ -153,18 +153,9 @@ static const struct run {
 	struct step steps[8];
 	const char *trace;
 } runs[] = {
-#define STEP(what, ms)                          \
-	{                                       \
-		.action = (what), .at_ms = (ms) \
-	}
-#define PRINT(ms, data)                                        \
-	{                                                      \
-		.action = WRITE, .at_ms = (ms), .text = (data) \
-	}
-#define SAY(ms, line)                                            \
-	{                                                        \
-		.action = MESSAGE, .at_ms = (ms), .text = (line) \
-	}
+#define STEP(what, ms) { .action = (what), .at_ms = (ms) }
+#define PRINT(ms, data) { .action = WRITE, .at_ms = (ms), .text = (data) }
+#define SAY(ms, line) { .action = MESSAGE, .at_ms = (ms), .text = (line) }
 	{ .title = "no output",
 	    .steps = { STEP(CLOSE, 1), STEP(END, 9000) },
 	    .trace = "exit@9000()" },

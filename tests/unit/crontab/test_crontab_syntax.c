@@ -177,7 +177,7 @@ TEST(a_doubtful_name_gets_its_advice)
 
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		for (const char *const *name = rows[i].names; *name != NULL;
-		     name++) {
+		    name++) {
 			char options[64];
 			const char *advice;
 
@@ -240,7 +240,7 @@ TEST(the_expansions_of_a_command_are_found_in_order)
 	struct span command = span_of("a $A_1/b ${B:-x}$$C $");
 
 	for (const char *const *name = LIST("A_1", "B", "", "C", "");
-	     *name != NULL; name++)
+	    *name != NULL; name++)
 		assert_span("a name", line_take_expansion(&command), *name);
 	assert_int_equal(command.len, 0);
 }
@@ -525,7 +525,7 @@ TEST(the_login_is_the_caller_only_if_the_system_has_no_name_for_it)
 		assert_string_equal(name, rows[i].name);
 		for (const char *const *user =
 			 LIST("root", "ann", "alias", "bob", "new");
-		     *user != NULL; user++) {
+		    *user != NULL; user++) {
 			char line[32];
 			struct span command;
 			struct failure f;

@@ -15,16 +15,10 @@
 #define CONNECT_MS 700
 #define IO_MS 2000
 #define SERVER "'" FIRST "' "
-#define REPLY(request, text)                     \
-	{                                        \
-		.to = (request), .reply = (text) \
-	}
+#define REPLY(request, text) { .to = (request), .reply = (text) }
 #define SETTING(name, value) REPLY("CONFIG GET " name, "[" name " " value "]")
 #define INFO(text) REPLY("INFO", "$" text)
-#define CLOSES(request)                         \
-	{                                       \
-		.to = (request), .closes = true \
-	}
+#define CLOSES(request) { .to = (request), .closes = true }
 
 /* ------------------------------------------------------------------ */
 /* A kind of lock whose operations end as they are told to. */
@@ -141,7 +135,7 @@ finding(const char *check)
 
 	line[0] = '\0';
 	for (const struct doctor_finding *f = findings;
-	     f < findings + finding_count; f++)
+	    f < findings + finding_count; f++)
 		if (strcmp(f->check, check) == 0)
 			snprintf(line, sizeof(line), "%s: %s%s%s",
 			    doctor_level_word(f->level), f->text,
@@ -206,10 +200,7 @@ examine_all(const struct examination *rows, size_t count)
 
 #define NAMED THREE_ADDRESSES ":7001"
 #define REMOTE "192.0.2.1:7001"
-#define FAILS_ONCE(why)                                     \
-	{                                                   \
-		.to = CONNECT, .error = (why), .once = true \
-	}
+#define FAILS_ONCE(why) { .to = CONNECT, .error = (why), .once = true }
 #define DOES_IT_RUN \
 	"is the server running, and listening there? The URL is from: here"
 
@@ -372,10 +363,8 @@ static const struct examination sources[] = {
 };
 EXAMINATION_TEST(facts_come_from_hello_config_and_info, sources)
 
-#define TIME(ms, text)                                                        \
-	{                                                                     \
-		.to = "TIME", .reply = (text), .delay_ms = (ms), .once = true \
-	}
+#define TIME(ms, text) \
+	{ .to = "TIME", .reply = (text), .delay_ms = (ms), .once = true }
 #define FAR_OFF "[2000 0]"
 
 TEST(the_fastest_of_seven_replies_reads_the_clock)

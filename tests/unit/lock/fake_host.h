@@ -200,7 +200,7 @@ int
 statfs(const char *path, struct statfs *fs)
 {
 	memset(fs, 0, sizeof(*fs));
-	fs->f_type = (__typeof__(fs->f_type))host.file_system;
+	fs->f_type = (typeof(fs->f_type))host.file_system;
 	return access(path, F_OK);
 }
 

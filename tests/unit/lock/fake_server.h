@@ -270,7 +270,7 @@ fake_sent(void)
 
 	assert_non_null(out);
 	for (const char *gap = ""; fake.checked < fake.request_count;
-	     gap = "; ") {
+	    gap = "; ") {
 		const struct fake_request *r = &fake.requests[fake.checked++];
 
 		fprintf(out, "%s%s%s", gap,

@@ -55,7 +55,7 @@ close_fixture(void **state)
 	lock_free(lock);
 	lock = NULL;
 	operator_close(&admin);
-	admin = (struct operator){ .backend = NULL };
+	admin = (struct operator){.backend = NULL };
 	text_free(&visited);
 	for (int i = 0; i < fake.session_count; i++)
 		left += !fake.sessions[i].freed;

@@ -24,14 +24,8 @@ struct step {
 	int64_t ahead;
 	const char *disagreement;
 };
-#define STEP(r, ...)                              \
-	{                                         \
-		.result = RESULT_##r, __VA_ARGS__ \
-	}
-#define LAST(r, ...)                                            \
-	{                                                       \
-		.result = RESULT_##r, .last = true, __VA_ARGS__ \
-	}
+#define STEP(r, ...) { .result = RESULT_##r, __VA_ARGS__ }
+#define LAST(r, ...) { .result = RESULT_##r, .last = true, __VA_ARGS__ }
 
 struct scene {
 	const char *name;

@@ -52,7 +52,7 @@ static struct failure failure;
 	(asked = 0, script = (const struct step[STEPS_MAX]){ __VA_ARGS__ })
 
 static const struct step *
-next_step(const struct operator* a)
+next_step(const struct operator *a)
 {
 	assert_true(asked < STEPS_MAX);
 	requests[asked] = (struct request){ .at = deadline_now(),
@@ -62,7 +62,7 @@ next_step(const struct operator* a)
 }
 
 static enum result
-inspect(struct operator* a, const char *name, int waiters,
+inspect(struct operator *a, const char *name, int waiters,
     struct snapshot *lock, struct failure *f)
 {
 	(void)name, (void)waiters, (void)lock, (void)f;
@@ -70,7 +70,7 @@ inspect(struct operator* a, const char *name, int waiters,
 }
 
 static enum result
-history(struct operator* a, const char *name, struct snapshot_runs *runs,
+history(struct operator *a, const char *name, struct snapshot_runs *runs,
     struct failure *f)
 {
 	(void)name, (void)runs, (void)f;
@@ -78,7 +78,7 @@ history(struct operator* a, const char *name, struct snapshot_runs *runs,
 }
 
 static enum result
-reset(struct operator* a, struct operator_removal *removal, struct failure *f)
+reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 {
 	const struct step *step = next_step(a);
 
@@ -88,14 +88,14 @@ reset(struct operator* a, struct operator_removal *removal, struct failure *f)
 }
 
 static enum result
-pause_job(struct operator* a, struct operator_pause *p, struct failure *f)
+pause_job(struct operator *a, struct operator_pause *p, struct failure *f)
 {
 	(void)p, (void)f;
 	return next_step(a)->result;
 }
 
 static enum result
-roster(struct operator* a, const struct roster_request *q, struct roster *r,
+roster(struct operator *a, const struct roster_request *q, struct roster *r,
     struct failure *f)
 {
 	(void)q, (void)r, (void)f;
@@ -103,7 +103,7 @@ roster(struct operator* a, const struct roster_request *q, struct roster *r,
 }
 
 static enum result
-enlist(struct operator* a, struct roster_jobs *jobs, struct failure *f)
+enlist(struct operator *a, struct roster_jobs *jobs, struct failure *f)
 {
 	const struct step *step = next_step(a);
 
@@ -114,14 +114,14 @@ enlist(struct operator* a, struct roster_jobs *jobs, struct failure *f)
 }
 
 static enum result
-extend(struct operator* a, struct operator_extension *e, struct failure *f)
+extend(struct operator *a, struct operator_extension *e, struct failure *f)
 {
 	(void)e, (void)f;
 	return next_step(a)->result;
 }
 
 static enum result
-list(struct operator* a, struct operator_walk *walk, struct failure *f)
+list(struct operator *a, struct operator_walk *walk, struct failure *f)
 {
 	const struct step *step = next_step(a);
 
@@ -137,22 +137,24 @@ list(struct operator* a, struct operator_walk *walk, struct failure *f)
 	return step->result;
 }
 
-static void count_close(struct operator* a)
+static void
+count_close(struct operator *a)
 {
 	(void)a;
 	closes++;
 }
 
-static const struct lock_backend scripted = { .operator= &(
-    const struct lock_operator){ .close = count_close,
-    .inspect = inspect,
-    .history = history,
-    .reset = reset,
-    .pause = pause_job,
-    .roster = roster,
-    .enlist = enlist,
-    .extend = extend,
-    .list = list } };
+static const struct lock_backend scripted = {
+	.operator = &(const struct lock_operator){ .close = count_close,
+	    .inspect = inspect,
+	    .history = history,
+	    .reset = reset,
+	    .pause = pause_job,
+	    .roster = roster,
+	    .enlist = enlist,
+	    .extend = extend,
+	    .list = list }
+};
 
 static const struct url url = { .unix_socket = true };
 
@@ -291,7 +293,7 @@ TEST(every_kind_of_request_is_retried)
 TEST(a_lock_without_an_end_needs_no_extension)
 {
 	static const struct lock_operator none;
-	const struct lock_backend endless = { .operator= & none };
+	const struct lock_backend endless = { .operator = &none };
 	struct operator a = { .backend = &endless };
 	struct operator_extension extension = { 0 };
 

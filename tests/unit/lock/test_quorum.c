@@ -212,7 +212,7 @@ static const struct round attempts[] = {
 TEST(a_majority_decides_an_attempt_and_a_failed_one_is_undone)
 {
 	for (const struct round *r = attempts; r < attempts + COUNT(attempts);
-	     r++) {
+	    r++) {
 		bool unavailable =
 		    r->result == RESULT_BUSY && r->failure != NULL;
 

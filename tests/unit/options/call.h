@@ -62,7 +62,7 @@ call_replace(
     struct text *out, const char *text, const char *from, const char *to)
 {
 	for (const char *at; (at = strstr(text, from)) != NULL;
-	     text = at + strlen(from))
+	    text = at + strlen(from))
 		text_format(out, "%.*s%s", (int)(at - text), text, to);
 	text_put(out, text);
 }

@@ -486,8 +486,8 @@ TEST(help_all_adds_for_each_subcommand_the_groups_that_run_lacks)
 	    "--dry-run --force | netflock Acquire --pid --fence | netflock "
 	    "Extend --add | netflock Release | netflock Check --fence | "
 	    "netflock Check --fallback --json --show-config | netflock Show "
-	    "--json --failed --since --output | netflock Explain" SERVER
-		RUN_EXIT "Example: # # netflock | man netflock");
+	    "--json --failed --since --output | netflock "
+	    "Explain" SERVER RUN_EXIT "Example: # # netflock | man netflock");
 	text_free(&outline);
 }
 

@@ -632,7 +632,7 @@ describe_operands(struct text *out)
 	if (operands->token != NULL)
 		ADD_WORD(out, "token=%s", operands->token);
 	for (char **word = operands->argv; word != NULL && *word != NULL;
-	     word++)
+	    word++)
 		ADD_WORD(out, "<%s>", *word);
 	if (operands->separated)
 		ADD_WORD(out, "separated");

@@ -42,7 +42,7 @@
 	CALL(i2d_X509)
 
 static struct {
-#define CALL(name) __typeof__(name) *(name);
+#define CALL(name) typeof(name) *(name);
 	SERVER_CALLS(CALL)
 #undef CALL
 	EVP_PKEY *keys[2];

@@ -20,16 +20,10 @@
 #define SAYS_CROWDED                            \
 	.result = RESULT_RETRY, .closed = true, \
 	.failure = SERVER "says: " CROWDED " (raise its maxclients)"
-#define ERROR(request, text)                       \
-	{                                          \
-		.to = (request), .reply = "-" text \
-	}
+#define ERROR(request, text) { .to = (request), .reply = "-" text }
 #define WRONGPASS(request) ERROR(request, "WRONGPASS x")
 #define NOAUTH ERROR("PING", "NOAUTH x")
-#define NOAUTH_ONCE                                              \
-	{                                                        \
-		.to = "PING", .reply = "-NOAUTH x", .once = true \
-	}
+#define NOAUTH_ONCE { .to = "PING", .reply = "-NOAUTH x", .once = true }
 
 /* ------------------------------------------------------------------ */
 /* Greetings */
@@ -610,7 +604,7 @@ TEST(a_refusal_is_recognized_in_its_message)
 	struct failure f;
 
 	for (enum refusal what = REFUSAL_TIME; what <= REFUSAL_SETNAME;
-	     what++) {
+	    what++) {
 		refusal_describe(&f, STATUS_REFUSED, "db1", what, "no");
 		assert_int_equal(refusal_of(&f), what);
 	}

@@ -48,10 +48,7 @@ struct link {
 	SSL *server;
 	int fd; /* the server's */
 };
-#define LINK                              \
-	{                                 \
-		.client.fd = -1, .fd = -1 \
-	}
+#define LINK { .client.fd = -1, .fd = -1 }
 
 /* ------------------------------------------------------------------ */
 /* Files */

@@ -15,14 +15,8 @@
 #define THREE TWO "," THIRD
 #define FOUR THREE ",127.0.0.1:7004"
 #define NO_MASTER(hosts) "cannot find the master of '" hosts "': "
-#define DOWN(number)                                                   \
-	{                                                              \
-		.port = (number), .to = CONNECT, .error = ECONNREFUSED \
-	}
-#define SILENT(number)                     \
-	{                                  \
-		.port = (number), .to = "" \
-	}
+#define DOWN(number) { .port = (number), .to = CONNECT, .error = ECONNREFUSED }
+#define SILENT(number) { .port = (number), .to = "" }
 #define RETRIES .result = RESULT_RETRY, .closed = true
 #define BREAKS .result = RESULT_BROKEN, .closed = true
 #define MISCONFIGURED \
@@ -35,25 +29,17 @@ static const struct session_settings finding = { .finder = &discovery };
 /* A list of servers */
 
 #define AMONG(hosts) .url = "redis://" hosts, .settings.finder = &discovery
-#define MASTER(number)                                   \
-	{                                                \
-		.port = (number), .to = "HELLO",         \
-		.reply = "[mode standalone role master]" \
-	}
-#define REPLICAS                                                         \
-	{                                                                \
-		.to = "HELLO", .reply = "[mode standalone role replica]" \
-	}
-#define NODES                                                         \
-	{                                                             \
-		.to = "HELLO", .reply = "[mode cluster role replica]" \
-	}
+#define MASTER(number)         \
+	{ .port = (number),    \
+		.to = "HELLO", \
+		.reply = "[mode standalone role master]" }
+#define REPLICAS { .to = "HELLO", .reply = "[mode standalone role replica]" }
+#define NODES { .to = "HELLO", .reply = "[mode cluster role replica]" }
 #define ID_39 "012345678901234567890123456789012345678"
-#define INFO(number, role, id)                                       \
-	{                                                            \
-		.port = (number), .to = "INFO replication",          \
-		.reply = "$role:" role "\r\nmaster_replid:" ID_39 id \
-	}
+#define INFO(number, role, id)            \
+	{ .port = (number),               \
+		.to = "INFO replication", \
+		.reply = "$role:" role "\r\nmaster_replid:" ID_39 id }
 
 static const struct step lists[] = {
 	{ AMONG(TWO), .rules = { MASTER(7002), REPLICAS }, FINDS(SECOND),
@@ -260,16 +246,11 @@ TEST(a_node_that_led_nowhere_is_not_the_first_choice_again)
 #define PROMOTED(state)   \
 	VIEW("7101", "2", \
 	    "flags master,failover_in_progress failover-state " state)
-#define REPORTS(number, view)                                       \
-	{                                                           \
-		.port = (number), .to = ASK_MASTER, .reply = (view) \
-	}
+#define REPORTS(number, view) \
+	{ .port = (number), .to = ASK_MASTER, .reply = (view) }
 #define NAMES(number, master, epoch) REPORTS(number, VIEW(master, epoch, ""))
 #define ALL_NAME_OLD NAMES(0, "7101", "1")
-#define NEW_ADDRESS                                            \
-	{                                                      \
-		.to = ASK_ADDRESS, .reply = "[127.0.0.1 7102]" \
-	}
+#define NEW_ADDRESS { .to = ASK_ADDRESS, .reply = "[127.0.0.1 7102]" }
 #define IN_PROGRESS(hosts) \
 	RETRIES, .failure = NO_MASTER(hosts "/m") "a failover is in progress"
 
@@ -730,10 +711,7 @@ TEST(the_outage_of_a_failover_follows_from_the_servers_settings)
 /* ------------------------------------------------------------------ */
 /* The nodes of a cluster */
 
-#define SLOTS(text)                                    \
-	{                                              \
-		.to = "CLUSTER SLOTS", .reply = (text) \
-	}
+#define SLOTS(text) { .to = "CLUSTER SLOTS", .reply = (text) }
 #define ONE_RANGE SLOTS("[[:0 :9 [127.0.0.1 :7001 a]]]")
 
 /* NODES as "HOST:PORT ...". */

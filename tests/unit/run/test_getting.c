@@ -449,7 +449,7 @@ static const struct refusal {
 TEST(each_way_of_giving_up_has_its_status_and_message)
 {
 	for (const struct refusal *r = refusals; r < refusals + COUNT(refusals);
-	     r++) {
+	    r++) {
 		set_up(state);
 		t.spec.waiting = (struct job_waiting){ .nonblock = r->nonblock,
 			.wait_ms = 3000,
@@ -572,10 +572,7 @@ TEST(the_options_decide_how_long_the_call_waits)
 	}
 }
 
-#define UNREACHABLE                                       \
-	{                                                 \
-		.failure = { STATUS_UNAVAILABLE, "down" } \
-	}
+#define UNREACHABLE { .failure = { STATUS_UNAVAILABLE, "down" } }
 #define FALLING_BACK "fallback: down; falling back to 'db2'"
 #define UNLOCKED "unlocked: down; running the command WITHOUT THE LOCK"
 
@@ -833,7 +830,7 @@ wait_before_audience(const struct lock_patience *p)
 TEST(a_wait_is_shown_only_to_those_who_look_on)
 {
 	for (audience = audiences; audience < audiences + COUNT(audiences);
-	     audience++) {
+	    audience++) {
 		set_up(state);
 		t.terminal = audience->terminal;
 		t.background = audience->background;

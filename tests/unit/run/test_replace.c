@@ -8,10 +8,7 @@
 #include "run/job.h"
 #include "run/transcript.h"
 
-#define TEXT(s)                    \
-	{                          \
-		(s), sizeof(s) - 1 \
-	}
+#define TEXT(s) { (s), sizeof(s) - 1 }
 #define OWNER(n)                        \
 	.owner = { .user = TEXT("ann"), \
 		.host = TEXT("web"),    \
@@ -19,11 +16,7 @@
 		.command = TEXT("dump") }
 #define HOLDER(n, how, most) \
 	.id = TEXT(#n), OWNER(n), .state = SNAPSHOT_##how, .limit = (most)
-#define US                                                             \
-	{                                                              \
-		.token = TEXT("ours"), .replaces = true, .live = true, \
-		.limit = 1                                             \
-	}
+#define US { .token = TEXT("ours"), .replaces = true, .live = true, .limit = 1 }
 #define WAITER(n, most) .token = TEXT(#n), OWNER(n), .limit = (most)
 #define NEWER .replaces = true, .live = true
 #define CALLED_AT 100
@@ -60,7 +53,7 @@ job_settings(const struct job *job)
 }
 
 int
-operator_open(struct operator* a, const struct session_settings *settings,
+operator_open(struct operator *a, const struct session_settings *settings,
     struct failure *f)
 {
 	(void)settings;
@@ -71,19 +64,20 @@ operator_open(struct operator* a, const struct session_settings *settings,
 }
 
 void
-operator_interrupt(struct operator* a, int fd)
+operator_interrupt(struct operator *a, int fd)
 {
 	a->interrupt_fd = fd;
 }
 
-void operator_close(struct operator* a)
+void
+operator_close(struct operator *a)
 {
 	(void)a;
 	t.open = false;
 }
 
 enum result
-operator_inspect(struct operator* a, const char *name, int waiters,
+operator_inspect(struct operator *a, const char *name, int waiters,
     struct snapshot *in, struct failure *f)
 {
 	assert_int_equal(a->interrupt_fd, SIGNALS);
@@ -102,7 +96,7 @@ operator_inspect(struct operator* a, const char *name, int waiters,
 
 enum result
 operator_reset(
-    struct operator* a, struct operator_removal *r, struct failure *f)
+    struct operator *a, struct operator_removal *r, struct failure *f)
 {
 	size_t len = strlen(t.stopped);
 

@@ -25,10 +25,7 @@
 	{                                      \
 		.count = 1, .pids = { NOBODY } \
 	}
-#define TWO                                                \
-	{                                                  \
-		.count = 2, .pids = { NOBODY, NOBODY + 1 } \
-	}
+#define TWO { .count = 2, .pids = { NOBODY, NOBODY + 1 } }
 #define ONE_TEXT "5000001 ()"
 #define TWO_TEXT "5000001 (), 5000002 ()"
 #define OVERDUE "lock lost: it could not be renewed in time"

@@ -64,10 +64,7 @@ TEST(an_unreplicated_release_is_retried_only_with_a_whole_timeout)
 
 #define NOW MS(100000)
 #define RAN .ran = true, .started = NOW - MS(300), .ended = NOW - MS(50)
-#define DOWN                             \
-	{                                \
-		.result = RESULT_TIMEOUT \
-	}
+#define DOWN { .result = RESULT_TIMEOUT }
 #define UNRELEASED "warning: cannot release the lock: why; it expires in "
 #define MAY_BE_LOST \
 	"it was gone at the second attempt, so it may have been lost"
@@ -337,7 +334,7 @@ static const struct ending endings[] = {
 TEST(a_job_persists_in_its_release_only_where_that_matters)
 {
 	for (const struct ending *e = endings; e < endings + COUNT(endings);
-	     e++) {
+	    e++) {
 		CHECK(e->name, end(e), e->found);
 		CHECK(e->name, t.attempts, e->attempts);
 		check_text(e->name,

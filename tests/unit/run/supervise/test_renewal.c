@@ -245,22 +245,10 @@ play(const struct row *rows, size_t count)
 }
 
 #define FIRST "listen 75, renew 75"
-#define OK                          \
-	{                           \
-		.result = RESULT_OK \
-	}
-#define DOWN                            \
-	{                               \
-		.result = RESULT_BROKEN \
-	}
-#define GONE                                                  \
-	{                                                     \
-		.result = RESULT_LOST, .loss = LOCK_LOSS_GONE \
-	}
-#define RESET                                                  \
-	{                                                      \
-		.result = RESULT_LOST, .loss = LOCK_LOSS_RESET \
-	}
+#define OK { .result = RESULT_OK }
+#define DOWN { .result = RESULT_BROKEN }
+#define GONE { .result = RESULT_LOST, .loss = LOCK_LOSS_GONE }
+#define RESET { .result = RESULT_LOST, .loss = LOCK_LOSS_RESET }
 #define RECOVERED "outage: why\nrecovered: the lock is renewed again"
 
 TEST(a_lease_is_renewed_at_each_interval)

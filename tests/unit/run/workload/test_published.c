@@ -59,7 +59,7 @@ publish(const struct member *m, pid_t pid)
 		tree->known[tree->count - 1].inode = proc_inode(getpid());
 }
 
-static _Noreturn void
+[[noreturn]] static void
 be_front(void)
 {
 	for (size_t i = 0; i < t.count; i++) {

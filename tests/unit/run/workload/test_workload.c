@@ -1029,7 +1029,7 @@ TEST(a_loss_spares_only_a_dismissed_process)
 
 	t.work.stopping = true;
 	for (p->membership = MEMBERSHIP_ATTACHED;
-	     p->membership <= MEMBERSHIP_DISMISSED; p->membership++)
+	    p->membership <= MEMBERSHIP_DISMISSED; p->membership++)
 		assert_int_equal(workload_includes(&t.work, &tree, p, SIGKILL),
 		    p->membership != MEMBERSHIP_DISMISSED);
 }

@@ -6,8 +6,6 @@
 #ifndef SIMULATED_PROCESSES_H
 #define SIMULATED_PROCESSES_H
 
-#include <stdbool.h>
-
 enum {
 	PROCESSES_MAIN = 1,
 	PROCESSES_WORKER = 2,

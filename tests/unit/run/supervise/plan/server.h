@@ -7,7 +7,6 @@
 #ifndef SIMULATED_SERVER_H
 #define SIMULATED_SERVER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum server_lock {

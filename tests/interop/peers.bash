@@ -14,7 +14,7 @@
 PROTOCOL=${PROTOCOL:-redis-py}
 PEER_PY=$HERE/tests/interop/peer.py
 # The libraries are the system's: what a version manager puts in front of its python3 has none.
-PATH=/usr/bin:/bin:$PATH
+[ "$(type -P python3)" = /usr/bin/python3 ] || PATH=/usr/bin:/bin:$PATH
 
 setup() { peers_setup; }
 peers_setup() { common_setup && like "$PROTOCOL"; }

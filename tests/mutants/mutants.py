@@ -32,7 +32,7 @@ import time
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(1, os.path.join(HERE, "..", "runner"))
 import pace  # noqa: E402
-from environment import reset_environment  # noqa: E402
+from environment import reset_environment, search_path  # noqa: E402
 from table import AND, MUTANTS  # noqa: E402
 from tap import Tap, is_excused, total  # noqa: E402
 
@@ -347,6 +347,7 @@ def main():
     threading.Thread(target=reap_orphans, daemon=True).start()
     began = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="nfm", dir="/tmp", ignore_cleanup_errors=True) as directory:
+        os.environ["PATH"] = search_path(os.path.join(directory, "toolchain"))
         campaign = Campaign(directory)
         campaign.run(chosen)
     width = max((len(row[0]) for row in campaign.table), default=0)

@@ -2,9 +2,11 @@
 """Gives a runner the environment of environment.sh, which its tests then inherit."""
 
 import os
+import shutil
 import subprocess
 
 RULES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "environment.sh")
+TOOLCHAIN = ("cc", "gcc", "node")
 OF_MAKE = (b"MAKEFLAGS", b"MAKELEVEL", b"MFLAGS")
 
 
@@ -13,3 +15,15 @@ def reset_environment():
     variables = dict(entry.split(b"=", 1) for entry in listing.split(b"\0") if entry)
     os.environ.clear()
     os.environb.update({name: value for name, value in variables.items() if name not in OF_MAKE})
+
+
+def search_path(folder):
+    """A PATH with the system's programs first: a version manager's python3 has no redis-py, and is slow to start.
+
+    The system's toolchain can be too old, so the new FOLDER comes before them, with links to the user's.
+    """
+    os.mkdir(folder)
+    for name in TOOLCHAIN:
+        if program := shutil.which(name):
+            os.symlink(os.path.abspath(program), os.path.join(folder, name))
+    return f"{folder}:/usr/bin:/bin:/usr/sbin:/sbin:{os.environ.get('PATH', '')}"

@@ -95,6 +95,7 @@ parse_range(const struct field *field, struct span text, uint64_t *set)
 	if (field == &fields[WEEKDAYS] && first > 0 && last == 0)
 		last = 7;
 	for (int64_t value = first; value <= last; value += by)
+		/* NOLINTNEXTLINE(*.BitwiseShift): no field begins below 0 */
 		*set |= UINT64_C(1) << value;
 	return first <= last ? NULL : ", and the lower end of a range first";
 }

@@ -48,6 +48,7 @@ watch(struct sentry *s, pid_t front)
 		    !interrupt_is_stop_signal(number))
 			continue;
 		s->received |= SIGNAL_BIT(number);
+		/* NOLINTNEXTLINE(*.ArrayBound): no stop signal exceeds TERM */
 		atomic_store(&s->received_at[number], deadline_now());
 	}
 }

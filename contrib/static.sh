@@ -53,7 +53,8 @@ have() { [ -e "$to/lib/pkgconfig/$1.pc" ]; }
 have hiredis || {
 	get hiredis
 	mkdir -p "$to/include/hiredis"
-	(cd hiredis && musl-gcc $options -w -c alloc.c hiredis.c net.c read.c sds.c && ar qcs "$to/lib/libhiredis.a" ./*.o && cp ./*.h "$to/include/hiredis")
+	# Debian 12's version has a function pointer of the wrong type.
+	(cd hiredis && musl-gcc -fpermissive $options -w -c alloc.c hiredis.c net.c read.c sds.c && ar qcs "$to/lib/libhiredis.a" ./*.o && cp ./*.h "$to/include/hiredis")
 	library hiredis 0 -lhiredis
 }
 have argtable2 || {

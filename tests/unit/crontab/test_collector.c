@@ -318,7 +318,7 @@ send_packet(enum collector_packet kind, const char *text)
 static void
 take_step(const struct step *s)
 {
-	static const char packets[] = { [MESSAGE] = COLLECTOR_MESSAGE,
+	static const unsigned char packets[] = { [MESSAGE] = COLLECTOR_MESSAGE,
 		[SYNC] = COLLECTOR_SYNC,
 		[FAIL] = COLLECTOR_FAILED,
 		[END] = COLLECTOR_END };

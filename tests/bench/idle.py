@@ -50,8 +50,12 @@ FORMS = {
 def threads(pid):
     """The folders in /proc of all threads of PID and its descendants."""
     for thread in Path(f"/proc/{pid}/task").glob("*"):
+        try:
+            children = (thread / "children").read_text().split()
+        except (FileNotFoundError, ProcessLookupError):  # a helper thread has just ended
+            continue
         yield thread
-        for child in (thread / "children").read_text().split():
+        for child in children:
             yield from threads(child)
 
 

@@ -43,7 +43,7 @@ assert_rejected() {
 
 @test "each linter rejects a bad new file, committed or untracked" {
 	echo 'static int unused;' >src/a/b/warning.c
-	echo 'int no_prototype();' >src/a/b/warning.h
+	echo 'int static misplaced(void);' >src/a/b/warning.h
 	echo 'int  spaces;' >tests/format.c
 	echo '#define NEXT(x) x + 1' >src/a/b/macro.h
 	printf 'static inline int\nnever(int n)\n{\n\treturn n == 1 && n %% 2 == 3;\n}\n' >src/modulo.h
@@ -52,7 +52,7 @@ assert_rejected() {
 	printf '#!/usr/bin/env bash\necho $1\n' | tee tests/quote.{sh,bash,bats} >'tests/a script'
 	printf 'text = "%0112d"\n' 0 >tests/long.py
 	printf '#!/usr/bin/env python3\ndef untyped():\n    pass\n' >untyped
-	assert_rejected 'compile: src/a/b/warning.'{c,h} 'clang-format: tests/format.c' 'clang-tidy: src/a/b/macro.h' \
+	assert_rejected 'compile: src/a/b/warning.'{c,h} 'clang-format-22: tests/format.c' 'clang-tidy: src/a/b/macro.h' \
 		'cppcheck: src/modulo.h' 'luacheck: src/a/b/global.lua' 'shellcheck: tests/'{quote.{sh,bash,bats},'a script'} \
 		'flake8: tests/long.py' 'mypy: untyped'
 }

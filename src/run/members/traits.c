@@ -19,6 +19,7 @@ traits_read(pid_t pid, struct traits *t)
 		return false;
 	*t = (struct traits){ .pid = pid,
 		.group = (pid_t)stat[PROC_GROUP],
+		.session = (pid_t)stat[PROC_SESSION],
 		.ignored = (uint64_t)stat[PROC_IGNORED],
 		.caught = (uint64_t)stat[PROC_CAUGHT],
 		.blocked = (uint64_t)stat[PROC_BLOCKED],

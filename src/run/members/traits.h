@@ -9,7 +9,7 @@
 #include "base/os/proc.h"
 
 struct traits {
-	pid_t pid, group;
+	pid_t pid, group, session;
 	uint64_t ignored, caught, blocked; /* SIGNAL_BITs */
 	char name[PROC_NAME_SIZE];
 	bool forked; /* it has not called exec since */

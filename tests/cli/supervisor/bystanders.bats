@@ -144,15 +144,40 @@ check_ways() {
 	assert_survivors a step
 }
 
+# A survey between the ends of sh and of the job would find an orphan before any interruption, which leaves.
+expire_timeout() {
+	expire() { kill -ALRM "$(named timeout)" && shell_ends; }
+	unseen expire
+}
+
 # bats test_tags=long
 @test "so does its detached step, but no service that the job has started outside it" {
 	start dash 'setsid idle a & nohup idle b >log 2>&1 & timeout 600 sh -c "setsid idle step; true"; exit'
 	started a b step
-	# A survey between the ends of sh and of the job would find an orphan before any interruption, which leaves.
-	expire() { kill -ALRM "$(named timeout)" && shell_ends; }
-	unseen expire
+	expire_timeout
 	assert_kept_for step
 	assert_survivors a b
+}
+
+# bats test_tags=long
+@test "nor does a service that started its session in the middle of a survey" {
+	needs_preload
+	cat >late <<-'EOF'
+		use POSIX; POSIX::close($_) for 3, 9;
+		$SIG{USR1} = sub { setsid };
+		open my $file, ">", "a.pid"; print $file "$$\n"; close $file;
+		sleep 600 while 1;
+	EOF
+	SETSID_TARGET=$PWD/target LD_PRELOAD=$TOOLS/setsidshim.so start dash 'perl late & timeout 600 sh -c "setsid idle step; true"; exit'
+	started a step
+	sleep 8 # surveys are now a second apart, so the next one comes after the job's end
+	unseen ln -s "$(<a.pid)/stat" target
+	has_session() { [ "$(ps -o sid= -p "$1")" -eq "$1" ]; }
+	wait_until has_session "$(<a.pid)"
+	wait_until is_asleep "$(the_keeper)"
+	expire_timeout
+	assert_kept_for step
+	assert_survivors a
 }
 
 # bats test_tags=long

@@ -253,11 +253,18 @@ test_only_term_with_its_value_is_a_reset_or_a_shutdown(void **state)
 	assert_int_equal(in_child(be_sent_values), 0);
 }
 
+/* GCC 16's AddressSanitizer reports the action of SIGRTMAX as SIG_DFL. */
+#ifdef __SANITIZE_ADDRESS__
+#define LAST_SIGNAL (SIGRTMAX - 1)
+#else
+#define LAST_SIGNAL SIGRTMAX
+#endif
+
 static void
 ignore_some(struct signals *s)
 {
 	const int numbers[] = { SIGHUP, SIGSYS, SIGTERM, SIGTSTP, SIGWINCH,
-		SIGRTMIN, SIGRTMAX };
+		SIGRTMIN, LAST_SIGNAL };
 
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
 		signal(numbers[i], SIG_IGN);

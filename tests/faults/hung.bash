@@ -48,7 +48,7 @@ start_job() {
 	printf '%s\n' "$take" "$2" >job
 	background sh -c 'exec "$@" 2>>"$0"' "$LOG" "${call[@]}"
 	JOB=$PID
-	wait_until beats beats
+	wait_until beats beats || fail "the job has not started:" "$(<"$LOG")"
 	KEEPER=$(the_keeper)
 	read_status_field FRONT "$KEEPER" PPid
 }

@@ -30,6 +30,11 @@ descriptors_null(int count)
 {
 	int fd = open("/dev/null", O_RDWR | O_CLOEXEC);
 
+	/* One of ours would get a free number, and the next call close it. */
+	if (fd == -1) {
+		close(STDIN_FILENO);
+		fd = open("/", O_PATH);
+	}
 	for (int i = 0; i < count; i++)
 		if (fd == -1)
 			close(i);

@@ -10,7 +10,7 @@
 
 /* Close *FD unless it is -1, and set it to -1. */
 void descriptors_close(int *fd);
-/* Put the first COUNT on /dev/null; close them if that cannot be opened. */
+/* Put the first COUNT on /dev/null, or else on a handle without I/O. */
 void descriptors_null(int count);
 /* Make PATH our standard error, which never blocks.  Returns whether it is. */
 bool descriptors_borrow_stderr(const char *path);

@@ -232,6 +232,7 @@ class Month(Simulation):
         due = max((due for due in record.dues if due <= self.now + machine.host.skew), default=0)
         if HANG in endings.values() or not any(start.due == due for start in record.starts):
             return
+        self.record_events(machine.new_events())  # of the passes that have ended with a hanging run
         self.set_endings(host, {job: FAIL} if fails else {})
         result = machine.rerun(self.name_of(job), self.now)
         if OTHER_VERSION_MESSAGE not in result.stderr:
@@ -431,17 +432,20 @@ class Month(Simulation):
             for job in self.jobs if re.search(r"and \d+ more$", text) else [job_of(text)]:
                 self.oracle.jobs[job].reports.append(event.clock)
 
-    def step(self, now):
-        self.now, self.events = now, []
-        minutes = {machine: machine.clock // MINUTE * MINUTE for machine in self.machines if machine.wakes == now}
-        super().step(now)
-        self.oracle.passes.update(minute for machine, minute in minutes.items() if not machine.in_pass)
-        for event in self.events:
+    def record_events(self, events):
+        for event in events:
             self.log(event)
             if event.kind == "start":
                 self.record_start(event)
             elif event.is_complaint():
                 self.record_complaint(event)
+
+    def step(self, now):
+        self.now, self.events = now, []
+        minutes = {machine: machine.clock // MINUTE * MINUTE for machine in self.machines if machine.wakes == now}
+        super().step(now)
+        self.oracle.passes.update(minute for machine, minute in minutes.items() if not machine.in_pass)
+        self.record_events(self.events)
 
     def skip_to(self, when):
         """The clocks have drifted meanwhile.  All hosts resume with the same minute, so none seems to miss a pass."""

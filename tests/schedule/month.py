@@ -173,7 +173,15 @@ class Month(Simulation):
             fcntl.flock(self.gates.enter_context(open(machine.root / "run/gate", "wb")), fcntl.LOCK_EX)
             self.set_endings(host, {job: HANG})
 
+    def note_renamed_runs(self, job):
+        """Only their number matters, because all hanging runs end alike.  A former name has no schedule."""
+        count = sum(lock["holder_count"] for lock in self.locks_of(job) if not lock["schedule"])
+        hanging = [start for start in self.oracle.jobs[job].starts if start.end == math.inf and start.plain]
+        for start in hanging[:count]:
+            start.renamed = True
+
     def end_hanging(self, job):
+        self.note_renamed_runs(job)
         self.gates.close()
         for host, machine in self.hosts.items():
             self.set_endings(host, {})
@@ -181,13 +189,15 @@ class Month(Simulation):
                 path.unlink()
             if isinstance(machine, Passes):
                 machine.await_detached()
-        wait_for(lambda: not any(lock.get("holders") for lock in self.locks()), "the hanging runs have ended")
+        wait_for(lambda: not any(lock["holder_count"] for lock in self.locks_of(job)), "the hanging runs have ended")
         for start in self.oracle.jobs[job].starts:
             if start.end == math.inf:
                 start.end, start.recorded_by = self.now, self.servers.reading()
 
-    def locks(self):
-        return json.loads(self.netflock("status", "--all", "--json").stdout)
+    def locks_of(self, job):
+        """Under its present name, and its former ones."""
+        locks = json.loads(self.netflock("status", "--all", "--json").stdout)
+        return [lock for lock in locks if job_of(lock["name"]) == job]
 
     def kill(self, host):
         machine = self.hosts[host]
@@ -205,7 +215,7 @@ class Month(Simulation):
 
     def name_of(self, job):
         """The name that is watched now."""
-        return next(lock["name"] for lock in self.locks() if lock.get("schedule") and job_of(lock["name"]) == job)
+        return next(lock["name"] for lock in self.locks_of(job) if lock["schedule"])
 
     def expect_status(self, result, status):
         if result.returncode != status:

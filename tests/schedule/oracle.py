@@ -17,7 +17,8 @@ netflock does not report two kinds of loss if a later due time starts within the
 
 A host whose runs only fail must pass the jobs on, and one with successes must keep them.
 
-The oracle knows nothing of rosters, active hosts or versions of the file: a deployment excuses nothing.
+The oracle knows nothing of rosters, active hosts or versions of the file: a deployment excuses no loss and no alarm.
+But a plain line's run whose job is renamed meanwhile ends under the old name, so the metrics must not count it.
 Times are true seconds since 1970, and a period is a range of them.
 """
 
@@ -65,6 +66,7 @@ class Run:
     shared: bool = False  # an unrelated command with -s
     plain: bool = False  # a plain line of --as-cron
     old: bool = False
+    renamed: bool = False  # an edit has renamed its job while it was hanging
     quiet: bool = False  # its host does not report an overrun
     end: float = 0  # math.inf while it hangs
     recorded_by: float = 0  # the server's clock, which runs on during a step, soon after the end
@@ -143,7 +145,7 @@ class JobRecord:
 
     def wrong_metrics(self, check, metrics):
         """Return the names of those that are wrong."""
-        runs = [run for run in self.ended(check.time) if run.own or run.old]
+        runs = [run for run in self.ended(check.time) if (run.own or run.old) and not run.renamed]
         least, most = (collections.Counter(run.failed for run in runs if run.own or counts_old)
                        for counts_old in (False, True))
         successes = [Run(0)]  # of which any may be the last one

@@ -8,7 +8,7 @@ load ../cli/monitor
 # bats test_tags=server
 @test "no request of a command, of acquire or of a descriptor has an argument" {
 	local form forms=('"$NETFLOCK" $AS "$1" -- env KEY=$2 "$NETFLOCK" status $AS "$1"')
-	if can pid; then forms+=('"$NETFLOCK" acquire $AS --pid $$ --ttl 1m "$1"'); fi
+	if can pid && kernel_has_pidfd 2>/dev/null; then forms+=('"$NETFLOCK" acquire $AS --pid $$ --ttl 1m "$1"'); fi
 	if can lease; then forms+=('"$NETFLOCK" acquire $AS --ttl 1m "$1"'); fi
 	if can descriptor; then forms+=('exec 9>"$BATS_TEST_TMPDIR/$1"; "$NETFLOCK" $AS 9'); fi
 	start_monitor "${SOCKETS##* }"

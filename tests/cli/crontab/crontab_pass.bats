@@ -8,7 +8,7 @@ load ../crontab
 load ../process
 load ../rights
 
-offline() { NETFLOCK_URL=unix://$PWD/none "$@" --connect-timeout 50ms; }
+offline() { NETFLOCK_URL=unix://$PWD/none "$@" --connect-timeout "$(stretch 50)ms"; }
 has_child() { pgrep -P "$PID"; }
 
 @test "a due time is made up once within its grace, and is overdue after it" {

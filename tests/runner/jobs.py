@@ -70,8 +70,7 @@ def find_jobs(entries, request, build):
     for entry in sorted(entries, key=start_order):
         for part in parts_of(entry, request):
             argv, env = command(entry, part, build)
-            if entry.path.suffix != ".c":
-                argv = job_prefix() + argv
+            argv = job_prefix() + argv
             yield Job(entry.name + ("/long" if part == Part.NAMED_LONG else ""), argv,
                       limit=entry.header.limit + float(os.environ.get("CHAOS_SECONDS") or 0),
                       env={**env, **entry.env}, alone="alone" in entry.header.flags)

@@ -6,6 +6,7 @@
 #include "redis/topology/failover.h"
 #include "redis/session/proxy.h"
 #include "redis/session/session.h"
+#include "redis/url/addresses.h"
 #include "redis/url/url.h"
 
 /* How long a waiter that gives up may take to say so (-w is exact). */
@@ -47,10 +48,17 @@ struct pursuit {
 	const char *skip;  /* why it gives up, for the summary; or NULL */
 };
 
+/* rules.md: a slow lookup */
+static int64_t
+resolved_at(const struct pursuit *p)
+{
+	return addresses_timeout_start(p->begin, p->lock->settings.lookup_ns);
+}
+
 static int64_t
 usual_limit(const struct pursuit *p)
 {
-	int64_t first = p->begin + p->patience->connect_ns;
+	int64_t first = resolved_at(p) + p->patience->connect_ns;
 
 	if ((p->patience->nonblock && !p->patience->persistent) ||
 	    (p->patience->full_attempt && !p->queued))
@@ -180,7 +188,7 @@ cover_failover(struct pursuit *p)
  * as well: only a new identity is safe from it when it arrives at last.
  */
 static enum result
-accept(struct pursuit *p)
+accept_grant(struct pursuit *p)
 {
 	struct lock *lock = p->lock;
 	enum result covered = cover_failover(p);
@@ -224,7 +232,7 @@ confirm(struct pursuit *p)
 	result = perform(p, LOCK_RENEW, deadline, &p->out->failure);
 	switch (result) {
 	case RESULT_OK:
-		return accept(p);
+		return accept_grant(p);
 	case RESULT_LOST:
 		/* Ask again: at once, and then after a second. */
 		if (p->refusals++ == 0)
@@ -321,6 +329,8 @@ watch_outage(struct pursuit *p, enum result result, int64_t begin)
 		p->failing = 0;
 	else if (p->failing == 0)
 		p->failing = begin;
+	if (p->failing != 0 && p->failing < resolved_at(p))
+		p->failing = resolved_at(p);
 	p->outage = p->failing != 0 &&
 	    deadline_now() - p->failing >= NOTICE_TIME;
 	if (p->outage != before && patience->outage != NULL)
@@ -359,7 +369,7 @@ answer(struct pursuit *p, enum result result)
 	}
 	switch (result) {
 	case RESULT_OK:
-		return accept(p);
+		return accept_grant(p);
 	case RESULT_GRANTED:
 		return confirm(p);
 	case RESULT_BUSY:

@@ -6,6 +6,7 @@
 
 #include "lock/backend.h"
 #include "redis/topology/discovery.h"
+#include "redis/url/addresses.h"
 #include "redis/url/url.h"
 
 struct session_settings
@@ -15,10 +16,13 @@ connection_settings(const struct connection *c, int64_t io_ns)
 		.client_name = "netflock",
 		.prefix = c->prefix,
 		.connect_ns = c->connect_ms * DEADLINE_MS,
+		.lookup_ns = c->sets_connect ? 0 : ADDRESSES_LOOKUP_LIMIT,
 		.attempt_ns = io_ns,
 		.finder = &discovery,
 		.no_cluster = (c->backend->can & LOCK_HAS_NODES) == 0,
-		.replicas = c->replicas,
+		.replicas = (c->backend->can & LOCK_HAS_REPLICAS) != 0
+				? c->replicas
+				: 0,
 		.replicas_ms = c->replicas_ms };
 }
 

@@ -10,6 +10,7 @@
 
 #include "base/time/backoff.h"
 #include "lock/backend.h"
+#include "redis/url/addresses.h"
 
 /* Begin an attempt.  Returns 0, or -1 (errno). */
 static int
@@ -274,12 +275,19 @@ lock_release_unused(struct lock *lock)
 void
 lock_record(struct lock *lock, const struct lock_run *run, int64_t deadline)
 {
-	const struct lock_call call = { .operation = LOCK_RELEASE,
-		.deadline = deadline, .run = run };
+	struct lock_call call = { .operation = LOCK_RELEASE, .run = run };
 	struct lock_outcome out;
+	int64_t begin = deadline_now(), start = begin, previous;
 
-	if ((lock->backend->can & LOCK_HAS_MEMORY) != 0)
-		lock_do(lock, &call, &out);
+	if ((lock->backend->can & LOCK_HAS_MEMORY) == 0)
+		return;
+	do {
+		previous = start;
+		call.deadline = deadline + (start - begin);
+		if (lock_do(lock, &call, &out) != RESULT_RETRY)
+			return;
+		start = addresses_timeout_start(begin, lock->settings.lookup_ns);
+	} while (start > previous);
 }
 
 bool

@@ -10,6 +10,7 @@
 #include "lock/backend.h"
 #include "redis/topology/nodes.h"
 #include "redis/session/session.h"
+#include "redis/url/addresses.h"
 
 int
 operator_open(struct operator *a, const struct session_settings *settings,
@@ -20,6 +21,7 @@ operator_open(struct operator *a, const struct session_settings *settings,
 	a->url = settings->url;
 	a->prefix = settings->prefix;
 	a->connect_ns = settings->connect_ns;
+	a->lookup_ns = settings->lookup_ns;
 	a->io_ns = settings->attempt_ns;
 	a->session = session_new(settings);
 	if (a->session == NULL || (a->backend->operator->open != NULL &&
@@ -60,9 +62,18 @@ operator_sleep(const struct operator *a, const struct session *s, int64_t until)
 void
 operator_renew_patience(struct operator *a)
 {
-	a->until = deadline_now() + a->connect_ns;
+	a->start = deadline_now();
+	a->until = a->start + a->connect_ns;
 	if (a->answered)
 		a->until += a->io_ns;
+}
+
+/* The end of the call's time (rules.md: a slow lookup). */
+static int64_t
+limit(const struct operator *a)
+{
+	return a->until - a->start +
+	    addresses_timeout_start(a->start, a->lookup_ns);
 }
 
 /*
@@ -83,7 +94,7 @@ must_ask(struct operator *a, enum result *result)
 		*result = lock_result(*result, NULL);
 		if (*result == RESULT_OK)
 			a->answered = true;
-		else if (*result == RESULT_RETRY && retry_at >= a->until)
+		else if (*result == RESULT_RETRY && retry_at >= limit(a))
 			*result = RESULT_FAILED;
 		else if (*result == RESULT_RETRY &&
 		    !operator_sleep(a, NULL, retry_at))
@@ -91,9 +102,9 @@ must_ask(struct operator *a, enum result *result)
 		if (*result != RESULT_RETRY)
 			return false;
 	}
-	a->deadline = a->until;
+	a->deadline = limit(a);
 	if (a->answered && session_is_open(a->session))
-		a->deadline = deadline_min(deadline_now() + a->io_ns, a->until);
+		a->deadline = deadline_min(deadline_now() + a->io_ns, limit(a));
 	return true;
 }
 
@@ -201,7 +212,7 @@ may_start_over(const struct operator *a, struct operator_walk *walk)
 	size_t progress = seen_count(walk->seen) + (size_t)walk->passes;
 
 	if (walk->give_up_at == 0 || progress != walk->progress)
-		walk->give_up_at = a->until;
+		walk->give_up_at = limit(a);
 	walk->progress = progress;
 	return deadline_now() < walk->give_up_at;
 }

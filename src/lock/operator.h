@@ -43,7 +43,7 @@ struct operator {
 
 	const struct url *url;
 	const char *prefix;
-	int64_t connect_ns, io_ns;
+	int64_t connect_ns, lookup_ns, io_ns;
 	struct session *session;
 	void *state; /* private to the backend */
 	int interrupt_fd;
@@ -53,7 +53,8 @@ struct operator {
 	struct text unreachable;
 	struct failure node_failure; /* of the last of them */
 	/* The call under way: */
-	int64_t until;	  /* time for all its requests */
+	int64_t start;	  /* of the time for all its requests ... */
+	int64_t until;	  /* ... and its end */
 	int64_t deadline; /* of the present one */
 	struct backoff backoff;
 };

@@ -345,18 +345,14 @@ reap_strangers(bool by_kernel)
 		;
 }
 
-/*
- * How long the server may take to answer first.  With --fallback that leaves
- * half of --wait for the other one.
- */
+/* How long the server may take to answer first. */
 static int64_t
 connect_time(const struct job *job, const struct job_budget *budget)
 {
-	int64_t time = budget->connect_ms * DEADLINE_MS;
-	bool may_fall_back = job->spec->fallback.url != NULL && !job->fallback;
+	int64_t share_ms = job_wait_share_ms(job, budget->wait_ms);
 
-	return may_fall_back && budget->wait_ms > 0
-	    ? deadline_min(time, budget->wait_ms * DEADLINE_MS / 2) : time;
+	return DEADLINE_MS * (share_ms < budget->wait_ms
+	    ? deadline_min(budget->connect_ms, share_ms) : budget->connect_ms);
 }
 
 static void

@@ -92,6 +92,8 @@ int job_make_lock(struct job *job, struct failure *f);
 
 /* From now on JOB uses SERVER, one of its spec's, with a whole budget. */
 void job_use(struct job *job, const struct connection *server);
+/* The part of WAIT_MS for JOB->server: half, if --fallback may need the rest. */
+int64_t job_wait_share_ms(const struct job *job, int64_t wait_ms);
 /* The settings of a session with JOB->server, for the locks of JOB. */
 struct session_settings job_settings(const struct job *job);
 /* How long a contact with the server that is not an acquisition may take. */

@@ -31,8 +31,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct fuzz_input in = { data, size };
 	struct url url = { .host = "h", .endpoint = "db1" };
-	struct where where = { .url = &url, .server = &url };
-	struct session s = { .settings = { .url = &url }, .where = &where };
+	struct locator locator = { .url = &url, .server = &url };
+	struct session s = { .settings = { .url = &url }, .locator = &locator };
 	struct password file = { .current = NULL };
 	enum session_topic topic = (enum session_topic)(fuzz_byte(&in) % (TOPIC_REQUEST + 1));
 	struct failure f = { .status = -1 };

@@ -31,7 +31,7 @@ transport_finish(struct transport *t)
 }
 
 enum result
-transport_open(struct transport *t, struct where *where, int64_t deadline,
+transport_open(struct transport *t, struct locator *locator, int64_t deadline,
     struct failure *f)
 {
 	static bool knocked;
@@ -39,7 +39,7 @@ transport_open(struct transport *t, struct where *where, int64_t deadline,
 	(void)t;
 	(void)deadline;
 	(void)f;
-	REQUIRE(where != NULL);
+	REQUIRE(locator != NULL);
 	knocked = dawdles && !knocked;
 	is_open = !knocked;
 	return is_open ? RESULT_OK : RESULT_PENDING;

@@ -3,6 +3,9 @@
 
 #include "base/time/deadline.h"
 
+static constexpr int64_t POLL_FIRST = 10 * DEADLINE_MS;
+static constexpr int64_t POLL_LIMIT = 500 * DEADLINE_MS;
+
 struct backoff
 backoff_start(int64_t first, int64_t limit)
 {
@@ -23,4 +26,12 @@ void
 backoff_reset(struct backoff *backoff)
 {
 	backoff->delay = backoff->first;
+}
+
+int64_t
+backoff_poll_at(int64_t began)
+{
+	int64_t now = deadline_now();
+
+	return now + deadline_min(POLL_FIRST + now - began, POLL_LIMIT);
 }

@@ -18,5 +18,7 @@ struct backoff {
 struct backoff backoff_start(int64_t first, int64_t limit);
 int64_t backoff_next(struct backoff *backoff);
 void backoff_reset(struct backoff *backoff);
+/* When to look again at background work that BEGAN then: ever more rarely. */
+int64_t backoff_poll_at(int64_t began);
 
 #endif

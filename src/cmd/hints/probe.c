@@ -65,6 +65,7 @@ open_server(const struct probe *p, struct operator *server)
 		.no_runs = p->summary };
 	settings.name = p->name;
 	settings.connect_ns = p->limit_ms * DEADLINE_MS;
+	settings.lookup_ns = 0;
 	if (operator_open(server, &settings, &ignored) == -1)
 		return false;
 	operator_interrupt(server, p->interrupt_fd);

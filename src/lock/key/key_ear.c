@@ -64,7 +64,7 @@ ask_number(struct key_ear *ear, bool tracks, int64_t deadline)
 void
 key_ear_track(struct key_ear *ear, int64_t deadline)
 {
-	/* If that has ended, so has the tracking (where.h). */
+	/* If that has ended, so has the tracking (locator.h). */
 	session_check(ear->requests);
 	if (ear->state != EAR_TRACKED || !session_is_open(ear->session))
 		ask_number(ear, true, deadline);

@@ -82,7 +82,7 @@ abandon(struct lock *lock)
 
 	quorum_ear_drop(&p->ear);
 	FOR_EACH_NODE (n, p) {
-		session_close(n->client.session);
+		session_abandon(n->client.session);
 		n->client.busy = false;
 	}
 }

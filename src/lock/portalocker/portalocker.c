@@ -235,6 +235,8 @@ go_on(struct portalocker *p, struct lock_outcome *out)
 	enum lock_operation operation = p->call.operation;
 	enum result result = RESULT_OK;
 
+	if (deadline_now() >= session_check_name_at(p->requests))
+		(void)session_check(p->requests);
 	if (!p->leaving && operation != LOCK_LEAVE)
 		result = portalocker_hear(p, &out->failure);
 	if (result != RESULT_OK)
@@ -289,6 +291,7 @@ portalocker_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 		*wake_at = session_watch(p->asked, fds);
 		return 1;
 	}
+	*wake_at = deadline_min(*wake_at, session_check_name_at(p->requests));
 	for (; n < p->taken; n++) {
 		*wake_at =
 		    deadline_min(*wake_at, session_watch(p->seats[n], &fds[n]));

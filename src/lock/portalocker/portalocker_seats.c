@@ -66,7 +66,8 @@ portalocker_look(struct portalocker *p)
 	    (struct session_request){ .kind = SESSION_CALL,
 		.script = &script_portalocker_look,
 		.nkeys = 1,
-		.argc = p->taken > 0 ? 4 : 2 });
+		.argc = p->taken > 0 ? 4 : 2,
+		.lasting = p->taken > 0 && p->call.operation != LOCK_RELEASE });
 	return RESULT_PENDING;
 }
 

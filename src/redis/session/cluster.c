@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "redis/url/where.h"
+#include "redis/url/locator.h"
 
 bool
 cluster_parse_redirect(const char *text, struct cluster_target *to)
@@ -23,12 +23,13 @@ cluster_parse_redirect(const char *text, struct cluster_target *to)
 }
 
 bool
-cluster_redirect(struct where *w, const char *text)
+cluster_redirect(struct locator *locator, const char *text)
 {
 	struct cluster_target to;
 
 	return cluster_parse_redirect(text, &to) &&
-	       where_redirect(w, where_host(w, to.host), to.port, to.asking);
+	       locator_redirect(locator, locator_host(locator, to.host),
+		   to.port, to.asking ? LOCATOR_ASKING : LOCATOR_MOVED);
 }
 
 bool

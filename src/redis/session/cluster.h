@@ -6,12 +6,12 @@
 #ifndef CLUSTER_H
 #define CLUSTER_H
 
-struct where;
+struct locator;
 
 #define CLUSTER_HOST 256
 
 struct cluster_target {
-	char host[CLUSTER_HOST]; /* see where_host() */
+	char host[CLUSTER_HOST]; /* see locator_host() */
 	const char *port;	 /* points into the error */
 	bool asking;
 };
@@ -19,7 +19,7 @@ struct cluster_target {
 /* False if the error TEXT is no valid redirect. */
 bool cluster_parse_redirect(const char *text, struct cluster_target *to);
 /* Go where the error TEXT sends us.  False if it is no such one, or odd. */
-bool cluster_redirect(struct where *w, const char *text);
+bool cluster_redirect(struct locator *locator, const char *text);
 /* Whether TEXT quotes an error about keys in a slot that is being moved. */
 bool cluster_is_moving(const char *text);
 

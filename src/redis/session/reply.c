@@ -220,3 +220,12 @@ reply_hello(const struct reply *r, const char *field)
 			return reply_text(reply_at(r, i + 1));
 	return "";
 }
+
+bool
+reply_is_from_replica(const struct reply *r)
+{
+	const char *role = reply_hello(r, "role");
+
+	return *role != '\0' && strcmp(role, "master") != 0 &&
+	       strcmp(reply_hello(r, "mode"), "cluster") != 0;
+}

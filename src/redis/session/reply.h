@@ -47,6 +47,11 @@ bool reply_is_error(const struct reply *r, const char *prefix);
 
 /* Value of FIELD in the reply {field, value, ...} to HELLO, or "". */
 const char *reply_hello(const struct reply *r, const char *field);
+/*
+ * Whether the reply R to HELLO is from a server that grants no locks.  A replica
+ * in a cluster is as good as a master, since it redirects.
+ */
+bool reply_is_from_replica(const struct reply *r);
 
 /* The first element of a script's reply, or "". */
 const char *reply_word(const struct reply *r);

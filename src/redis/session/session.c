@@ -6,6 +6,8 @@
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
+#define NAME_LIFETIME (5000 * DEADLINE_MS)
+
 /* ------------------------------------------------------------------ */
 /* Making and closing */
 
@@ -24,11 +26,11 @@ session_new(const struct session_settings *settings)
 	}
 	s->cap = SESSION_CAP;
 	s->interrupt = -1;
-	s->own.url = s->own.server = settings->url;
-	if (settings->url->several.hosts[0] != '\0')
-		s->own.finder = settings->finder;
-	s->own.lost = true;
-	s->where = &s->own;
+	locator_init(&s->own, settings->url, settings->finder,
+	    settings->name_lifetime_ns > 0 ? settings->name_lifetime_ns
+					   : NAME_LIFETIME);
+	s->primary = s;
+	s->locator = &s->own;
 	s->transport.fd = -1;
 	transport_shut(&s->transport);
 	return s;
@@ -52,9 +54,8 @@ session_free(struct session *s)
 	session_wipe(s);
 	session_forget_held(s);
 	transport_shut(&s->transport);
-	if (s->own.search != NULL)
-		s->own.finder->free(&s->own);
-	free(s->own.redirected);
+	session_free(s->probe);
+	locator_free(&s->own);
 	reply_forget(&s->reader);
 	free(s->out.data);
 	free(s->in.data);
@@ -64,16 +65,14 @@ session_free(struct session *s)
 void
 session_share(struct session *s, struct session *with)
 {
-	s->where = with->where;
+	s->primary = with->primary;
+	s->locator = with->locator;
 }
 
 bool
 session_stop_asking(struct session *s)
 {
-	bool asking = s->where->asking;
-
-	s->where->asking = false;
-	return asking;
+	return locator_stop_asking(s->locator);
 }
 
 void
@@ -97,14 +96,16 @@ session_route(struct session *s, const char *key)
 void
 session_hold(struct session *s)
 {
-	s->where->holding = true;
+	locator_note_holding(s->locator);
+	/* A helper process must not become part of the job. */
+	addresses_cancel(&s->locator->addresses);
 }
 
 void
 session_yield(struct session *s, int64_t until)
 {
-	if (until > s->where->yield_until)
-		s->where->yield_until = until;
+	if (until > s->primary->yield_until)
+		s->primary->yield_until = until;
 }
 
 void
@@ -130,8 +131,8 @@ void
 session_stop_search(struct session *s)
 {
 	if ((s->phase == PHASE_FIND || s->phase == PHASE_CONFIRM) &&
-	    s->where->finder != NULL)
-		s->where->finder->stop(s->where);
+	    s->locator->finder != NULL)
+		s->locator->finder->stop(s->locator);
 }
 
 void
@@ -141,6 +142,8 @@ session_close(struct session *s)
 	if (s->began == 0)
 		return;
 	session_stop_search(s);
+	session_free(s->probe);
+	s->probe = NULL;
 	transport_shut(&s->transport);
 	session_wipe(s);
 	session_forget_held(s);
@@ -152,17 +155,16 @@ void
 session_abandon(struct session *s)
 {
 	session_close(s);
-	if (s->where->finder != NULL)
-		s->where->finder->close(s->where);
+	locator_close(s->locator);
 }
 
 void
 session_note_loss(const struct session *s)
 {
-	s->where->unresolved = true;
+	locator_doubt(s->locator, LOCATOR_KNOWN);
 	/* Requests get on without messages, which others may be denied. */
-	if (s->where == &s->own)
-		where_lost(s->where, s->generation);
+	if (s->primary == s)
+		locator_lost(s->locator, s->generation);
 }
 
 enum result
@@ -183,50 +185,59 @@ session_transport(const struct session *s)
 bool
 session_is_unsettled(const struct session *s)
 {
-	return s->where->down || s->where->unsettled;
+	return s->primary->down || s->locator->sentinels.stalled;
 }
 
 bool
 session_in_cluster(const struct session *s)
 {
-	return s->where->cluster;
+	return s->locator->cluster;
 }
 
 bool
 session_may_move(const struct session *s)
 {
-	return s->where->finder != NULL || s->where->cluster;
+	return s->locator->finder != NULL || s->locator->cluster;
 }
 
 bool
 session_has_sentinels(const struct session *s)
 {
-	return where_has_sentinels(s->where);
+	return locator_has_sentinels(s->locator);
 }
 
 int64_t
 session_promoted_at(const struct session *s)
 {
-	return s->where->promoted_at;
+	return s->locator->sentinels.promoted_at;
 }
 
 unsigned
 session_server_id(const struct session *s)
 {
-	return s->where->changes;
+	return s->locator->changes;
 }
 
 bool
 session_is_open(const struct session *s)
 {
 	return (s->state == SESSION_READY || s->state == SESSION_SUBSCRIBED) &&
-	       (s->kept || s->generation == s->where->generation);
+	       (s->kept || s->generation == s->locator->generation);
 }
 
 bool
 session_answered(const struct session *s)
 {
-	return s->where->answered || s->where->advised;
+	return s->locator->contact != LOCATOR_NOBODY;
+}
+
+int64_t
+session_check_name_at(const struct session *s)
+{
+	bool follows = s->settings.has_moved != NULL && s->primary == s;
+
+	return follows && s->state == SESSION_READY ? s->check_name_at
+						    : DEADLINE_NEVER;
 }
 
 bool
@@ -239,8 +250,10 @@ session_check(struct session *s)
 		return session_is_open(s);
 	if (!session_is_open(s))
 		session_close(s);
-	else if (s->unread || transport_recv(&s->transport, &byte, 1, &n,
-				  NULL) != RESULT_PENDING)
+	else if (s->unread ||
+	    transport_recv(&s->transport, &byte, 1, &n, NULL) != RESULT_PENDING ||
+	    (deadline_now() >= session_check_name_at(s) &&
+		s->settings.has_moved(s)))
 		(void)session_drop(s, RESULT_BROKEN);
 	return s->state == SESSION_READY;
 }

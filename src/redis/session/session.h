@@ -33,7 +33,7 @@ struct session;
 struct transport;
 struct url;
 struct url_login;
-struct where_finder;
+struct locator_finder;
 
 struct session_settings {
 	const struct url *url;	 /* with the login; outlives the session */
@@ -46,13 +46,18 @@ struct session_settings {
 	size_t with_count;
 	bool globs;	    /* a name may stand for all that match */
 	int64_t connect_ns; /* budget of one connect, at most */
+	/* For callers: by how much a lookup may put off their connect timeout. */
+	int64_t lookup_ns;
+	int64_t name_lifetime_ns; /* of a lookup's answer; 0: 5 s */
+	/* See relocation.h.  NULL: an open connection ignores the name. */
+	bool (*has_moved)(struct session *s);
 	/*
 	 * With several hosts: until a server must have answered that was just
 	 * found, lest one that hangs has all the time; 0 for any.
 	 */
 	int64_t attempt_ns;
 	/* For a URL with several hosts: discovery.h.  NULL: its first host. */
-	const struct where_finder *finder;
+	const struct locator_finder *finder;
 	bool no_cluster;     /* its nodes do not share what it is for */
 	bool detects_cluster; /* even if the URL names one host (failover.h) */
 	bool no_redirects;   /* MOVED and ASK are errors like others */
@@ -73,7 +78,7 @@ void session_free(struct session *s);
  * Before it is used: S goes where WITH goes, which has the same settings and
  * outlives it.  When one of them is sent to another server, or the one for
  * requests loses its connection, that of the other counts as closed, too
- * (where.h).
+ * (locator.h).
  */
 void session_share(struct session *s, struct session *with);
 /*
@@ -150,7 +155,8 @@ struct session_request {
 	int64_t deadline;
 	/*
 	 * What it gets must outlive the server, so replicas are asked, too
-	 * (settings).  It got something if the reply begins with "held" or "ok".
+	 * (settings, locator_witnesses()).  It got something if the reply is a
+	 * count, or begins with "held" or "ok".
 	 */
 	bool lasting;
 	/*
@@ -262,15 +268,17 @@ bool session_answered(const struct session *s);
 struct url_login session_effective_login(const struct session *s);
 /*
  * An idle session that became readable: closes it if the server did (EOF or
- * unsolicited bytes).  Returns whether it is still open.
+ * unsolicited bytes), or if its name has moved.  Returns whether it is still open.
  */
 bool session_check(struct session *s);
+/* When it must be called for the name's sake; session_watch() includes this. */
+int64_t session_check_name_at(const struct session *s);
 /*
  * Close, whatever is under way; the next call reconnects.  The server is told
  * nothing: another process that has the descriptor, too, may go on with it.
  */
 void session_close(struct session *s);
-/* The same, and close the connections to Sentinels, too. */
+/* The same, and end a lookup and the connections to Sentinels, too. */
 void session_abandon(struct session *s);
 
 #endif

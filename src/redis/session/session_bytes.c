@@ -151,9 +151,10 @@ lost(struct session *s)
 	const struct url *url = s->settings.url;
 	/* What Redis does at a TLS port, and what others do. */
 	const char *hint =
-	    url->tls || url->unix_socket ? "" : where_tls_hint(s->where);
+	    url->tls || url->unix_socket ? "" : locator_tls_hint(s->locator);
 
-	if (s->request.kind == SESSION_SUBSCRIBE && s->where->answered)
+	if (s->request.kind == SESSION_SUBSCRIBE &&
+	    s->locator->contact == LOCATOR_SERVER)
 		hint = " at SUBSCRIBE";
 	return session_fail(s, RESULT_BROKEN, "'%s' closed the connection%s",
 	    session_endpoint(s), hint);
@@ -170,7 +171,8 @@ read_more(struct session *s)
 	r = transport_recv(&s->transport, s->in.data + s->in.end,
 	    s->in.size - s->in.end, &n, session_reason(s));
 	s->in.end += n;
-	s->where->answered |= n > 0;
+	if (n > 0)
+		locator_note_contact(s->locator, LOCATOR_SERVER);
 	return r == RESULT_BROKEN ? lost(s) : r;
 }
 

@@ -23,7 +23,7 @@
 const char *
 session_endpoint(const struct session *s)
 {
-	return s->where->server->endpoint;
+	return s->locator->server->endpoint;
 }
 
 struct failure *

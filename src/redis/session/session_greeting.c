@@ -44,7 +44,7 @@ session_greet_node(struct session *s)
 	if (s->greeting_count == 0 && s->request.kind < SESSION_UNDO &&
 	    file != NULL && session_login_again(s, file))
 		authenticate(s, TOPIC_REAUTH, file->current);
-	if (s->where->asking)
+	if (s->locator->route == LOCATOR_ASKING)
 		greet(s, TOPIC_ASKING, 1, (const char *[]){ "ASKING" });
 }
 
@@ -77,13 +77,13 @@ session_greet(struct session *s)
 		greet(s, TOPIC_NAME, 3,
 		    (const char *[]){ "CLIENT", "SETNAME", name });
 	/* Who found it may be behind the times. */
-	if (s->where->finder != NULL ||
-	    (s->settings.detects_cluster && s->where == &s->own &&
+	if (s->locator->finder != NULL ||
+	    (s->settings.detects_cluster && s->primary == s &&
 		!s->settings.url->unix_socket))
 		greet(s, TOPIC_ROLE, 2, (const char *[]){ "HELLO", "2" });
 	/* Any command with a key gets MOVED from the wrong node. */
 	if (s->route != NULL && *s->route != '\0' &&
-	    s->where->server != s->where->redirected)
+	    s->locator->route == LOCATOR_DIRECT)
 		greet(s, TOPIC_ROUTE, 2, (const char *[]){ "TYPE", s->route });
 }
 
@@ -133,9 +133,6 @@ static enum result
 judge_greeting(struct session *s, enum session_topic topic,
     const struct reply *reply)
 {
-	const char *role = reply_hello(reply, "role");
-	bool cluster = strcmp(reply_hello(reply, "mode"), "cluster") == 0;
-
 	if (topic == TOPIC_DEFAULT_AUTH)
 		s->optional.allowed = reply_kind(reply) != REPLY_ERROR;
 	if (topic == TOPIC_AUTH || topic == TOPIC_REAUTH)
@@ -147,12 +144,12 @@ judge_greeting(struct session *s, enum session_topic topic,
 	if (topic == TOPIC_ASKING && reply_kind(reply) == REPLY_ERROR)
 		snprintf(s->asking_error, sizeof(s->asking_error), "%s",
 		    reply_text(reply));
-	s->where->cluster |= cluster;
-	/* A replica in a cluster knows who has the keys. */
-	if (topic != TOPIC_ROLE || *role == '\0' || strcmp(role, "master") == 0 ||
-	    cluster || s->where->finder == NULL)
+	if (strcmp(reply_hello(reply, "mode"), "cluster") == 0)
+		locator_note_cluster(s->locator);
+	if (topic != TOPIC_ROLE || !reply_is_from_replica(reply) ||
+	    s->locator->finder == NULL)
 		return RESULT_OK;
-	where_elsewhere(s->where, s->generation);
+	locator_wrong_server(s->locator, s->generation);
 	return session_fail(s, RESULT_RETRY, "'%s' is not the master any more",
 	    session_endpoint(s));
 }
@@ -168,14 +165,14 @@ session_hear_greetings(struct session *s)
 		if (r != RESULT_OK)
 			return r;
 		topic = s->greetings[s->greetings_heard++];
-		s->where->down |= reply_is_error(reply, "LOADING");
+		s->primary->down |= reply_is_error(reply, "LOADING");
 		if (s->verdict == RESULT_OK)
 			s->verdict = judge_greeting(s, topic, reply);
 		if (s->verdict == RESULT_REFUSED)
 			session_optional_fail(s);
 		if (topic == TOPIC_ROUTE && s->verdict == RESULT_OK &&
 		    strncmp(reply_text(reply), "MOVED ", 6) == 0 &&
-		    cluster_redirect(s->where, reply_text(reply)))
+		    cluster_redirect(s->locator, reply_text(reply)))
 			r = RESULT_RETRY;
 		reply_free(reply);
 		if (r != RESULT_OK)

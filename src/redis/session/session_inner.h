@@ -7,6 +7,7 @@
  *     session_login.c    which password AUTH sends
  *     session_optional.c going on without an inherited login
  *     session_restart.c  whether the server may have lost its locks
+ *     replicas.c         which replicas must confirm a reply
  *     session.c          the connection's life, and messages
  *     session_bytes.c    what is sent, and replies out of what is received
  *     session_errors.c   what went wrong, in words
@@ -24,7 +25,7 @@
 #include "redis/session/reply.h"
 #include "redis/session/session.h"
 #include "redis/session/transport.h"
-#include "redis/url/where.h"
+#include "redis/url/locator.h"
 
 /* The connection. */
 enum session_state {
@@ -82,10 +83,21 @@ struct session {
 	size_t cap;
 	int interrupt; /* -1 for none; not owned */
 
-	struct where *where, own; /* its own, or another session's */
+	/* Itself, or the session that it shares with (session_share()). */
+	struct session *primary;
+	struct locator *locator; /* the primary's */
+	/* These count only in a primary, and then for all that share it. */
+	struct locator own;
+	bool down; /* unreachable or loading, and it has run no script since */
+	int64_t yield_until; /* no lock is acquired before */
+	unsigned skipped_password; /* for this version, send the previous one */
+	int64_t refused_at; /* the first of AUTH's latest refusals, or 0 */
+	int64_t check_name_at; /* when settings.has_moved is due */
+	struct session *probe; /* of the name's new addresses, or NULL */
+
 	struct transport transport;
 	enum session_state state;
-	unsigned generation; /* of the connection, see where.h */
+	unsigned generation; /* of the connection, see locator.h */
 	bool kept;	     /* it does not matter for a subscription */
 	const char *route;   /* see session_route(); or NULL */
 	/* One of each, and one more in front of a goodbye. */
@@ -142,7 +154,7 @@ void session_greet(struct session *s);
 void session_greet_node(struct session *s);
 /*
  * RESULT_OK when the next reply is that to the request.  RESULT_RETRY: the
- * connection leads to the wrong node, and s->where has the right one.
+ * connection leads to the wrong node, and s->locator has the right one.
  */
 enum result session_hear_greetings(struct session *s);
 

@@ -13,7 +13,7 @@
 static unsigned
 choose(const struct session *s, const struct password *file)
 {
-	bool skip = s->where->skipped_password == file->version;
+	bool skip = s->primary->skipped_password == file->version;
 
 	return skip && file->previous != NULL ? 0 : file->version;
 }
@@ -45,11 +45,11 @@ void
 session_login_accepted(struct session *s, struct password *file)
 {
 	s->password_accepted = s->password_sent;
-	s->where->refused_at = 0;
+	s->primary->refused_at = 0;
 	if (s->password_sent != file->version)
 		return;
 	file->accepted = true;
-	s->where->skipped_password = 0;
+	s->primary->skipped_password = 0;
 }
 
 bool
@@ -61,13 +61,13 @@ session_login_refused(struct session *s, struct password *file)
 		return false;
 	password_refresh(file);
 	s->login_refused = true;
-	s->where->skipped_password = s->password_sent;
+	s->primary->skipped_password = s->password_sent;
 	/* A password that has never worked is simply wrong. */
 	if (!file->accepted && file->previous == NULL)
 		return false;
-	if (s->where->refused_at == 0)
-		s->where->refused_at = now;
-	return now - s->where->refused_at < ROTATION_TIME;
+	if (s->primary->refused_at == 0)
+		s->primary->refused_at = now;
+	return now - s->primary->refused_at < ROTATION_TIME;
 }
 
 bool

@@ -3,14 +3,13 @@
  * A request, from one phase to the next: connecting, if need be, sending,
  * hearing.  What the server answers may lead to another question first.
  */
-#include <inttypes.h>
 #include <poll.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/time/deadline.h"
 #include "base/time/duration.h"
 #include "redis/session/cluster.h"
+#include "redis/session/replicas.h"
 #include "redis/session/session_inner.h"
 #include "redis/session/session_login.h"
 #include "redis/session/session_optional.h"
@@ -26,33 +25,19 @@
 /* ------------------------------------------------------------------ */
 /* The phases of a request.  Each gives RESULT_OK to go on with s->phase. */
 
-/* So long may replicas take: the answer must come in time. */
-static int64_t
-replicas_ms(const struct session *s)
-{
-	int64_t left = (s->deadline - deadline_now()) / 2 / DEADLINE_MS;
-
-	left = deadline_min(left, s->settings.replicas_ms);
-	return left > 0 ? left : 1; /* 0 would be for ever */
-}
-
 static enum result
 ask(struct session *s, enum session_question question)
 {
 	static const char *const role[] = { "ROLE" };
-	char count[24], ms[24];
-	const char *const wait[] = { "WAIT", count, ms };
+	struct replicas_words wait;
 	struct session_request q = s->request;
 
 	if (question == QUESTION_PROBE)
 		q = session_restart_probe(s);
 	if (question == QUESTION_ROLE)
 		q = (struct session_request){ .argc = 1, .argv = role };
-	if (question == QUESTION_REPLICAS) {
-		snprintf(count, sizeof(count), "%d", s->settings.replicas);
-		snprintf(ms, sizeof(ms), "%" PRId64, replicas_ms(s));
-		q = (struct session_request){ .argc = 3, .argv = wait };
-	}
+	if (question == QUESTION_REPLICAS)
+		q = replicas_request(s, &wait);
 	if (question != QUESTION_REQUEST || s->probed)
 		s->awaited = 1;
 	session_greet_node(s);
@@ -94,14 +79,14 @@ static bool
 is_guarded(const struct session *s)
 {
 	return s->request.script != NULL && s->request.kind <= SESSION_ASK &&
-	       where_has_sentinels(s->where);
+	       locator_has_sentinels(s->locator);
 }
 
 static bool
 is_unconfirmed(const struct session *s)
 {
 	return is_guarded(s) &&
-	       s->began - s->where->confirmed_at > CONFIRMED_TIME;
+	       s->began - s->locator->sentinels.confirmed_at > CONFIRMED_TIME;
 }
 
 /*
@@ -135,7 +120,7 @@ begin(struct session *s)
 		session_close(s);
 	else if (!is_unconfirmed(s))
 		return proceed(s);
-	s->generation = s->where->generation;
+	s->generation = s->locator->generation;
 	s->phase = PHASE_FIND;
 	return RESULT_OK;
 }
@@ -155,18 +140,18 @@ find_first(struct session *s)
 {
 	enum result r = RESULT_OK;
 
-	if (where_is_sought(s->where) || is_unconfirmed(s))
-		r = s->where->finder->step(
-		    s->where, &s->settings, connected_until(s), &s->why);
-	s->where->down |= r != RESULT_OK && r != RESULT_PENDING;
+	if (locator_needs_search(s->locator) || is_unconfirmed(s))
+		r = s->locator->finder->step(
+		    s->locator, &s->settings, connected_until(s), &s->why);
+	s->primary->down |= r != RESULT_OK && r != RESULT_PENDING;
 	if (r != RESULT_OK)
 		return r;
 	if (session_is_open(s))
 		return proceed(s);
 	session_close(s);
-	s->generation = s->where->generation;
+	s->generation = s->locator->generation;
 	s->attempt_ends = s->deadline;
-	if (s->where->finder != NULL && s->settings.attempt_ns > 0)
+	if (s->locator->finder != NULL && s->settings.attempt_ns > 0)
 		s->attempt_ends = deadline_min(
 		    s->deadline, deadline_now() + s->settings.attempt_ns);
 	s->phase = PHASE_CONNECT;
@@ -183,16 +168,19 @@ greet_and_proceed(struct session *s)
 static enum result
 connect_first(struct session *s)
 {
-	enum result r = transport_open(&s->transport, s->where,
+	enum result r = transport_open(&s->transport, s->locator,
 	    deadline_min(connected_until(s), s->attempt_ends), &s->why);
 
-	if (r != RESULT_OK && r != RESULT_PENDING)
-		s->where->doubtful = true;
-	s->where->down |= r == RESULT_BROKEN;
+	/* A server whose name is still being looked up has not been tried. */
+	if (r != RESULT_OK && r != RESULT_PENDING &&
+	    !addresses_are_awaited(&s->locator->addresses))
+		locator_doubt(s->locator, LOCATOR_SUSPECT);
+	s->primary->down |= r == RESULT_BROKEN;
 	if (r != RESULT_OK)
 		return r;
 	s->deadline = s->attempt_ends;
 	s->state = SESSION_READY;
+	s->check_name_at = addresses_update_at(&s->locator->addresses);
 	s->spoke = false;
 	s->in.start = s->in.end = 0;
 	memset(&s->scan, 0, sizeof(s->scan));
@@ -249,7 +237,7 @@ judge_error(struct session *s, const char *text)
 		s->why.status = v.status;
 	}
 	if (v.elsewhere)
-		where_elsewhere(s->where, s->generation);
+		locator_wrong_server(s->locator, s->generation);
 	/* The next attempt is to greet anew, or to go elsewhere. */
 	if (v.elsewhere || v.result == RESULT_REFUSED)
 		session_close(s);
@@ -264,7 +252,7 @@ judge_error(struct session *s, const char *text)
 	return ask(s, QUESTION_ROLE);
 }
 
-/* Begin the request again on a new connection, where s->where leads now. */
+/* Begin the request again on a new connection, where s->locator leads now. */
 static enum result
 start_over(struct session *s)
 {
@@ -322,7 +310,7 @@ follow(struct session *s, const struct reply *reply)
 	    s->question <= QUESTION_PROBE &&
 	    s->request.kind <= SESSION_ASK && s->awaited == 0 &&
 	    s->redirects != REDIRECTS_MAX && !s->settings.no_redirects &&
-	    cluster_redirect(s->where, reply_text(reply));
+	    cluster_redirect(s->locator, reply_text(reply));
 }
 
 /* Whether REPLY is what the caller has asked for. */
@@ -338,22 +326,15 @@ is_answer(const struct session *s, const struct reply *reply)
 	       (s->request.kind == SESSION_ASK && s->verdict == RESULT_OK);
 }
 
-/* The server has done it, as s->held says: do enough replicas have it? */
-static void
-judge_replicas(struct session *s, const struct reply *reply)
+/* Hold REPLY back until the replicas have confirmed it, if they must. */
+static enum result
+replicate(struct session *s, struct reply **reply)
 {
-	int64_t have = reply_integer(reply, 0);
-
-	if (reply_kind(reply) == REPLY_ERROR)
-		s->verdict = session_judge(
-		    s, reply_text(reply), TOPIC_REQUEST, &s->why)
-				 .result;
-	else if (have < s->settings.replicas)
-		s->verdict = failure_as(RESULT_RETRY, &s->why,
-		    STATUS_UNAVAILABLE,
-		    "only %" PRId64 " of %d replicas of '%s' confirmed it in "
-		    "time (--wait-replicas)",
-		    have, s->settings.replicas, session_endpoint(s));
+	if (!replicas_are_awaited(s, *reply))
+		return RESULT_OK;
+	s->held = *reply;
+	*reply = NULL;
+	return ask(s, QUESTION_REPLICAS);
 }
 
 /* REPLY is what the caller has asked for. */
@@ -361,25 +342,20 @@ static enum result
 answer(struct session *s, struct reply **reply)
 {
 	if (s->question == QUESTION_REPLICAS) {
-		judge_replicas(s, *reply);
+		replicas_judge(s, *reply);
 		reply_free(*reply);
 		*reply = s->held;
 		s->held = NULL;
 	} else if (s->verdict != RESULT_OK) {
 		/* It was executed, though a greeting was refused. */
 		s->state = SESSION_UNFIT;
-	} else if (s->request.lasting && s->settings.replicas > 0 &&
-		   (strcmp(reply_word(*reply), "held") == 0 ||
-		       strcmp(reply_word(*reply), "ok") == 0)) {
-		s->held = *reply;
-		*reply = NULL;
-		return ask(s, QUESTION_REPLICAS);
-	}
-	if (s->verdict == RESULT_OK && s->awaited == 0 && is_guarded(s)) {
+	} else if (s->awaited == 0 && is_guarded(s)) {
 		s->held = *reply;
 		*reply = NULL;
 		s->phase = PHASE_CONFIRM;
 		session_stop_search(s); /* only later answers count */
+	} else {
+		return replicate(s, reply);
 	}
 	return RESULT_OK;
 }
@@ -388,21 +364,21 @@ answer(struct session *s, struct reply **reply)
 static enum result
 confirm(struct session *s, struct reply **reply)
 {
-	enum result r = s->where->finder->step(
-	    s->where, &s->settings, s->deadline, &s->why);
+	enum result r = s->locator->finder->step(
+	    s->locator, &s->settings, s->deadline, &s->why);
 
 	if (r == RESULT_PENDING)
 		return r;
 	if (r == RESULT_OK && !session_is_open(s))
 		r = session_fail(s, RESULT_BROKEN,
 		    "the master of '%s' changed during the request",
-		    s->where->url->endpoint);
+		    s->locator->url->endpoint);
 	if (r != RESULT_OK)
 		return session_drop(s, RESULT_BROKEN);
 	*reply = s->held;
 	s->held = NULL;
 	s->phase = PHASE_NONE;
-	return RESULT_OK;
+	return replicate(s, reply);
 }
 
 static enum result
@@ -418,7 +394,7 @@ hear(struct session *s, struct reply **reply)
 	if (r == RESULT_OK)
 		r = session_take(s, reply);
 	/* A proxy accepts connections while its server is down. */
-	s->where->down |= r == RESULT_BROKEN && !s->spoke;
+	s->primary->down |= r == RESULT_BROKEN && !s->spoke;
 	if (r == RESULT_BROKEN)
 		session_optional_closed(s);
 	if (r != RESULT_OK)
@@ -463,7 +439,7 @@ give_up(struct session *s, enum result r)
 		    duration_format(within, sizeof(within),
 			(ns + DEADLINE_MS / 2) / DEADLINE_MS));
 		session_note_loss(s);
-		s->where->lost = true;
+		locator_doubt(s->locator, LOCATOR_UNKNOWN);
 	}
 	session_forget_held(s);
 	session_stop_search(s);
@@ -551,7 +527,7 @@ session_watch(const struct session *s, struct pollfd *fd)
 	if (s->phase == PHASE_BEGIN)
 		return 0;
 	if (s->phase == PHASE_FIND || s->phase == PHASE_CONFIRM)
-		return s->where->finder->watch(s->where, fd);
+		return s->locator->finder->watch(s->locator, fd);
 	if (s->phase == PHASE_YIELD) {
 		fd->fd = -1;
 		return s->resume_at;
@@ -559,7 +535,8 @@ session_watch(const struct session *s, struct pollfd *fd)
 	if (s->phase != PHASE_NONE)
 		return deadline_min(at, s->deadline);
 	if (s->state == SESSION_READY || s->state == SESSION_SUBSCRIBED)
-		return session_is_open(s) && !s->unread ? at : 0;
+		return session_is_open(s) && !s->unread
+		    ? deadline_min(at, session_check_name_at(s)) : 0;
 	fd->fd = -1;
 	return DEADLINE_NEVER;
 }

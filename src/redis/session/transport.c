@@ -128,29 +128,24 @@ open_addresses(struct transport *t, int *error)
 }
 
 /*
- * Have addresses to try.  Old ones that failed the last time are good
- * enough if the name cannot be resolved now; half of the time stays for them.
+ * Have addresses to try.  Old ones are good enough if the name cannot be resolved
+ * now, or not promptly.
  */
 static enum result
 find_addresses(struct transport *t, const char **why)
 {
-	struct where *w = t->where;
-	enum result r = RESULT_OK;
+	struct addresses *a = &t->locator->addresses;
+	enum result r = addresses_update(a, t->locator->server, why);
 
-	if (w->addresses.count == 0 || w->doubtful || w->unresolved) {
-		r = resolve_url(&t->helper, w->server, &t->addresses, why);
-		if (r == RESULT_PENDING && deadline_now() < t->until)
-			return pending(t, t->helper.fd, POLLIN, t->until);
-		if (r == RESULT_PENDING)
-			r = RESULT_TIMEOUT;
-		resolve_stop(&t->helper);
-		if (r == RESULT_OK) {
-			w->addresses = t->addresses;
-			w->doubtful = w->unresolved = false;
-		}
-	}
-	t->addresses = w->addresses;
-	return t->addresses.count > 0 ? RESULT_OK : r;
+	if (a->list.count > 0)
+		t->until =
+		    deadline_min(t->until, a->lookup_began + ADDRESSES_PROMPT);
+	if (r == RESULT_PENDING && deadline_now() < t->until)
+		return pending(t, a->lookup.fd, POLLIN, t->until);
+	t->addresses = a->list;
+	if (t->addresses.count > 0)
+		return RESULT_OK;
+	return r == RESULT_PENDING ? RESULT_TIMEOUT : r;
 }
 
 /* Somebody who wants locks in files may forget the word "file:". */
@@ -166,7 +161,7 @@ is_directory(const char *path)
 static enum result
 timed_out(const struct transport *t, struct failure *f)
 {
-	const char *endpoint = t->where->server->endpoint;
+	const char *endpoint = t->locator->server->endpoint;
 	char after[32];
 
 	duration_format(
@@ -174,7 +169,7 @@ timed_out(const struct transport *t, struct failure *f)
 	if (t->stage == TRANSPORT_CONNECTED)
 		failure_set(f, STATUS_UNAVAILABLE,
 		    "no TLS with '%s': the handshake timed out after %s%s",
-		    endpoint, after, where_tls_hint(t->where));
+		    endpoint, after, locator_tls_hint(t->locator));
 	else
 		failure_set(f, STATUS_UNAVAILABLE,
 		    "cannot connect to '%s': %stimed out after %s", endpoint,
@@ -218,7 +213,7 @@ open_socket(struct transport *t, struct failure *f)
 	if (r != RESULT_OK)
 		return r == RESULT_TIMEOUT
 			   ? timed_out(t, f)
-			   : explain(t->where->server, error, why, f);
+			   : explain(t->locator->server, error, why, f);
 	t->stage = TRANSPORT_CONNECTED;
 	t->budget = t->deadline - deadline_now();
 	return RESULT_OK;
@@ -244,40 +239,40 @@ open_tls(struct transport *t, struct failure *f)
 
 /* A bad file is found before the server is contacted. */
 static enum result
-begin(struct transport *t, struct where *where, int64_t deadline,
+begin(struct transport *t, struct locator *locator, int64_t deadline,
     struct failure *f)
 {
 	int64_t now = deadline_now();
 
 	transport_shut(t);
 	t->stage = TRANSPORT_NOWHERE;
-	t->where = where;
+	t->locator = locator;
 	t->deadline = deadline;
 	t->budget = deadline > now ? deadline - now : 0;
 	t->until = deadline;
-	if (where->addresses.count > 0)
+	if (locator->addresses.list.count > 0)
 		t->until -= (deadline - now) / 2;
 	t->addresses.count = 0;
 	t->tried = 0;
 	t->security.version = NULL;
-	if (where->server->tls) {
+	if (locator->server->tls) {
 		/* The name is looked up while OpenSSL starts. */
 		(void)find_addresses(t, &(const char *){ NULL });
-		t->tls = tls_new(where, f);
+		t->tls = tls_new(locator, f);
 	}
-	t->opening = !where->server->tls || t->tls != NULL;
+	t->opening = !locator->server->tls || t->tls != NULL;
 	return t->opening ? RESULT_OK : RESULT_REFUSED;
 }
 
 enum result
-transport_open(struct transport *t, struct where *where, int64_t deadline,
+transport_open(struct transport *t, struct locator *locator, int64_t deadline,
     struct failure *f)
 {
-	enum result r = t->opening ? RESULT_OK : begin(t, where, deadline, f);
+	enum result r = t->opening ? RESULT_OK : begin(t, locator, deadline, f);
 
 	if (r == RESULT_OK && t->stage == TRANSPORT_NOWHERE)
 		r = open_socket(t, f);
-	if (r == RESULT_OK && where->server->tls)
+	if (r == RESULT_OK && locator->server->tls)
 		r = open_tls(t, f);
 	if (r == RESULT_PENDING)
 		return r;
@@ -291,10 +286,15 @@ transport_open(struct transport *t, struct where *where, int64_t deadline,
 	return RESULT_OK;
 }
 
+const struct resolve_address *
+transport_peer(const struct transport *t)
+{
+	return &t->addresses.at[t->tried - 1];
+}
+
 void
 transport_shut(struct transport *t)
 {
-	resolve_stop(&t->helper);
 	tls_drop(t->tls);
 	t->tls = NULL;
 	close_socket(t);

@@ -18,7 +18,7 @@
 
 #include "base/error/result.h"
 #include "redis/tls/tls.h"
-#include "redis/url/where.h"
+#include "redis/url/locator.h"
 
 /* How far the last transport_open() came. */
 enum transport_stage {
@@ -37,11 +37,10 @@ struct transport {
 	/* The present opening, or the last one: */
 	bool opening;
 	enum transport_stage stage;
-	struct where *where;
+	struct locator *locator;
 	int64_t deadline;
 	int64_t budget; /* from the beginning to the deadline, for messages */
 	int64_t until;	/* for the name, or for one address */
-	struct resolve_helper helper;
 	struct resolve_list addresses;
 	int tried;		 /* of them ... */
 	int errors[RESOLVE_MAX]; /* ... and their errno; 0: it is connected */
@@ -49,18 +48,20 @@ struct transport {
 };
 
 /*
- * Connect to WHERE, or go on with it, until DEADLINE: every address in turn,
+ * Connect to the server of LOCATOR, or go on with it, until DEADLINE: every address in turn,
  * each with its share of the time left, so that a dead first address does not
- * eat it all.  To look up the name (see resolve.h) and to agree on TLS are part
- * of it.  The addresses are kept in WHERE for the next time.
+ * eat it all.  To wait for the addresses (addresses.h) and to agree on TLS are
+ * part of it.
  *
  * RESULT_BROKEN: it did not work ("cannot connect to 'db1:6379': connection
  * refused").  RESULT_REFUSED: to try again would not help: the server is not to
  * be trusted, or does not trust us, or a file is bad, or there is no TLS here.
  * Both set F and close what there was.
  */
-enum result transport_open(struct transport *t, struct where *where,
+enum result transport_open(struct transport *t, struct locator *locator,
     int64_t deadline, struct failure *f);
+/* The address to which T is connected. */
+const struct resolve_address *transport_peer(const struct transport *t);
 /* Close the connection, or give up making it.  Without saying goodbye. */
 void transport_shut(struct transport *t);
 

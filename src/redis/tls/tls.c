@@ -12,7 +12,7 @@
 
 #include "base/error/failure.h"
 #include "redis/tls/tls_inner.h"
-#include "redis/url/where.h"
+#include "redis/url/locator.h"
 
 /* ------------------------------------------------------------------ */
 /* The server's name */
@@ -95,7 +95,7 @@ static bool
 set_name(struct tls *tls)
 {
 	X509_VERIFY_PARAM *param = tls_lib.SSL_get0_param(tls->ssl);
-	const struct url *url = tls->where->url;
+	const struct url *url = tls->locator->url;
 	char name[TLS_NAME_SIZE];
 
 	tls->name = url->use.sni != NULL ? url->use.sni : tls->url->host;
@@ -160,9 +160,9 @@ verified(int ok, X509_STORE_CTX *x)
 static void
 offer_session(struct tls *tls, const SSL_CTX *context)
 {
-	const struct tls *other = tls->where->resumable;
+	const struct tls *other = tls->locator->resumable;
 
-	tls->where->resumable = NULL;
+	tls->locator->resumable = NULL;
 	tls->offered = other != NULL && other->generation == tls->generation &&
 		       tls_lib.SSL_get_SSL_CTX(other->ssl) == context &&
 		       tls_lib.SSL_set_session(
@@ -192,18 +192,18 @@ prepare(struct tls *tls, SSL_CTX *context)
 }
 
 struct tls *
-tls_new(struct where *where, struct failure *f)
+tls_new(struct locator *locator, struct failure *f)
 {
-	SSL_CTX *context = tls_context(&where->server->use, f);
+	SSL_CTX *context = tls_context(&locator->server->use, f);
 	struct tls *tls;
 
 	if (context == NULL)
 		return NULL;
 	tls = malloc(sizeof(*tls));
 	if (tls != NULL) {
-		*tls = (struct tls){ .where = where,
-			.generation = where->generation,
-			.url = where->server,
+		*tls = (struct tls){ .locator = locator,
+			.generation = locator->generation,
+			.url = locator->server,
 			.fd = -1,
 			.alert = -1,
 			.verdict = X509_V_OK };
@@ -220,8 +220,8 @@ tls_drop(struct tls *tls)
 {
 	if (tls == NULL)
 		return;
-	if (tls->where->resumable == tls)
-		tls->where->resumable = NULL;
+	if (tls->locator->resumable == tls)
+		tls->locator->resumable = NULL;
 	tls_lib.SSL_free(tls->ssl);
 	free(tls);
 }
@@ -273,7 +273,7 @@ tls_shake_hands(struct tls *tls, int fd, short *want,
 	if (outcome(tls, tls_lib.SSL_connect(tls->ssl), want) == -1)
 		return errno == EAGAIN ? RESULT_PENDING : tls_failed(tls, f);
 	if (!tls->offered)
-		tls->where->resumable = tls;
+		tls->locator->resumable = tls;
 	describe(tls->ssl, security);
 	return RESULT_OK;
 }

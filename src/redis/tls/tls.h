@@ -26,7 +26,7 @@
 
 struct failure;
 struct tls;
-struct where;
+struct locator;
 
 /*
  * Prepare a connection to WHERE's server; WHERE stays the caller's.  Files that
@@ -40,7 +40,7 @@ struct where;
  * thread that owns the sessions may call, and the strings of the URL's struct
  * url_tls must stay valid until tls_drop().
  */
-struct tls *tls_new(struct where *where, struct failure *f);
+struct tls *tls_new(struct locator *locator, struct failure *f);
 /*
  * Forget the connection.  Nothing is written: another process may go on with
  * it.  NULL is fine here, for tls_pending() and for tls_refused().

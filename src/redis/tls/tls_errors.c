@@ -6,7 +6,7 @@
 #include "base/error/failure.h"
 #include "base/text/text.h"
 #include "redis/tls/tls_inner.h"
-#include "redis/url/where.h"
+#include "redis/url/locator.h"
 
 #define NAMES_MAX 4
 
@@ -194,7 +194,7 @@ tls_failed(const struct tls *tls, struct failure *f)
 	/* It said something, and that was not TLS. */
 	if (tls->ended || tls->broken != 0 ||
 	    ERR_GET_REASON(error) == SSL_R_WRONG_VERSION_NUMBER)
-		hint = where_tls_hint(tls->where);
+		hint = locator_tls_hint(tls->locator);
 	failure_set(f, STATUS_UNAVAILABLE, "no TLS with '%s': %s%s",
 	    tls->url->endpoint, why, hint);
 	/* TLS 1.2 has no alert of its own for a missing client certificate. */

@@ -106,7 +106,7 @@ struct tls_calls {
 #define TLS_NAME_SIZE 256
 
 struct tls {
-	struct where *where;
+	struct locator *locator;
 	unsigned generation;   /* of WHERE, when it was made */
 	const struct url *url; /* its own */
 	const char *name;      /* that the certificate must be for */

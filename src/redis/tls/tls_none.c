@@ -8,7 +8,7 @@
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
 struct tls *
-tls_new(struct where *where, struct failure *f)
+tls_new(struct locator *locator, struct failure *f)
 {
 	failure_set(f, STATUS_CONFIG,
 	    "rediss:// is not possible: this netflock was built without TLS");

@@ -11,7 +11,7 @@
 #include "redis/session/session.h"
 #include "redis/session/transport.h"
 #include "redis/topology/discovery_inner.h"
-#include "redis/url/where.h"
+#include "redis/url/locator.h"
 
 /*
  * If less than half of them agree, who has not answered is waited for so long
@@ -25,9 +25,9 @@
 /* Making and closing */
 
 static void
-stop(struct where *w)
+stop(struct locator *locator)
 {
-	struct discovery *d = w->search;
+	struct discovery *d = locator->search;
 
 	if (d == NULL)
 		return;
@@ -36,7 +36,7 @@ stop(struct where *w)
 
 		/* A distant Sentinel needs several rounds for its handshake. */
 		a->late =
-		    !a->ended && where_has_sentinels(w) &&
+		    !a->ended && locator_has_sentinels(locator) &&
 		    session_transport(a->session)->stage != TRANSPORT_NOWHERE;
 		if (!a->ended && !a->late)
 			session_close(a->session);
@@ -49,49 +49,49 @@ stop(struct where *w)
 }
 
 static void
-discovery_close(struct where *w)
+discovery_close(struct locator *locator)
 {
-	struct discovery *d = w->search;
+	struct discovery *d = locator->search;
 
-	stop(w);
+	stop(locator);
 	for (int i = 0; d != NULL && i < d->count; i++) {
-		session_close(d->asked[i].session);
+		session_abandon(d->asked[i].session);
 		d->asked[i].late = false;
 	}
 }
 
 static void
-discovery_free(struct where *w)
+discovery_free(struct locator *locator)
 {
-	struct discovery *d = w->search;
+	struct discovery *d = locator->search;
 
-	stop(w);
+	stop(locator);
 	for (int i = 0; i < d->count; i++)
 		session_free(d->asked[i].session);
 	free(d);
-	w->search = NULL;
+	locator->search = NULL;
 }
 
 static struct discovery *
-discovery_new(struct where *w, const struct session_settings *settings)
+discovery_new(struct locator *locator, const struct session_settings *settings)
 {
 	struct discovery *d = calloc(1, sizeof(*d));
 	struct session_settings own = *settings;
 
-	w->search = d;
+	locator->search = d;
 	if (d == NULL)
 		return NULL;
 	d->epoll = -1;
 	d->no_cluster = settings->no_cluster;
 	own.finder = NULL;
 	while (d->count < URL_HOSTS_MAX &&
-	       url_nth(w->url, d->count, &d->asked[d->count].url)) {
+	       url_nth(locator->url, d->count, &d->asked[d->count].url)) {
 		struct asked *a = &d->asked[d->count];
 
 		own.url = &a->url;
 		a->session = session_new(&own);
 		if (a->session == NULL) {
-			discovery_free(w);
+			discovery_free(locator);
 			return NULL;
 		}
 		d->count++;
@@ -113,29 +113,29 @@ shorten(struct discovery *d, int64_t most, int share)
 }
 
 static void
-begin(struct where *w, int64_t deadline)
+begin(struct locator *locator, int64_t deadline)
 {
 	static const char *const hello[] = { "HELLO", "2" };
 	static const char *const info[] = { "INFO", "replication" };
-	struct discovery *d = w->search;
+	struct discovery *d = locator->search;
 	const struct session_request q = { .argc = 2,
 		.argv = d->comparing ? info : hello, .deadline = deadline };
 
 	d->running = true;
 	d->heard = false;
-	d->elsewhere = w->doubtful;
+	d->elsewhere = locator->state == LOCATOR_SUSPECT;
 	d->began = deadline_now();
 	d->until = d->deadline = deadline;
 	d->result = RESULT_OK;
-	if (discovery_has_fallback(w))
+	if (discovery_has_fallback(locator))
 		shorten(d, SETTLE_NS, 2);
 	for (int i = 0; i < d->count; i++) {
 		struct asked *a = &d->asked[i];
 
 		a->ended = a->certain = false;
 		a->host[0] = a->data[0] = '\0';
-		if (where_has_sentinels(w))
-			discovery_ask_sentinel(w, a);
+		if (locator_has_sentinels(locator))
+			discovery_ask_sentinel(locator, a);
 		else
 			session_begin(a->session, &q);
 	}
@@ -264,11 +264,11 @@ elect(const struct discovery *d, const struct asked **rival, int *most)
 
 /* Nobody is the master: R and F say why. */
 static enum result
-fail(const struct where *w, const struct asked *one, const struct asked *other,
-    struct failure *f)
+fail(const struct locator *locator, const struct asked *one,
+    const struct asked *other, struct failure *f)
 {
-	const struct discovery *d = w->search;
-	const char *endpoint = w->url->endpoint;
+	const struct discovery *d = locator->search;
+	const char *endpoint = locator->url->endpoint;
 
 	if (one != NULL)
 		return failure_as(RESULT_RETRY, f, STATUS_UNAVAILABLE,
@@ -285,20 +285,20 @@ fail(const struct where *w, const struct asked *one, const struct asked *other,
 
 /* BEST is named. */
 static enum result
-found(struct where *w, const struct asked *best, struct failure *f)
+found(struct locator *locator, const struct asked *best, struct failure *f)
 {
-	struct discovery *d = w->search;
+	struct discovery *d = locator->search;
 	bool same = discovery_is_found(d, best);
 
-	if (!url_elsewhere(w->url, best->host, best->port, &d->found))
+	if (!url_elsewhere(locator->url, best->host, best->port, &d->found))
 		return failure_as(RESULT_BROKEN, f, STATUS_UNAVAILABLE,
 		    "'%s': the master has an invalid address",
-		    w->url->endpoint);
+		    locator->url->endpoint);
 	for (int i = 0; i < d->count; i++)
 		d->asked[i].was_tried = &d->asked[i] == best;
-	if (where_has_sentinels(w))
-		discovery_adopt(w, best->view.epoch);
-	where_found(w, &d->found, same);
+	if (locator_has_sentinels(locator))
+		discovery_adopt(locator, best->view.epoch);
+	locator_found(locator, &d->found, same);
 	return RESULT_OK;
 }
 
@@ -327,62 +327,64 @@ watch_all(struct discovery *d)
 
 /* Take what has come; returns whether that is all that is to be waited for. */
 static bool
-hear_all(struct where *w)
+hear_all(struct locator *locator)
 {
-	struct discovery *d = w->search;
+	struct discovery *d = locator->search;
 	bool all = true;
 
 	for (int i = 0; i < d->count; i++)
 		if (!d->asked[i].ended)
-			hear(d, &d->asked[i], w->url->several.service);
+			hear(d, &d->asked[i], locator->url->several.service);
 	for (int i = 0; i < d->count; i++)
-		all = all && (d->asked[i].ended || (discovery_has_fallback(w) &&
-		    d->began < d->asked[i].skip_until));
+		all = all && (d->asked[i].ended ||
+				 (discovery_has_fallback(locator) &&
+				     d->began < d->asked[i].skip_until));
 	return all;
 }
 
 /* The round of questions is over.  BEST and RIVAL are as elect() gives them. */
 static enum result
-conclude(struct where *w, const struct asked *best, const struct asked *rival,
-    struct failure *f)
+conclude(struct locator *locator, const struct asked *best,
+    const struct asked *rival, struct failure *f)
 {
-	struct discovery *d = w->search;
+	struct discovery *d = locator->search;
 	enum result r;
 
-	w->advised |= d->heard;
-	stop(w);
-	r = where_has_sentinels(w) ? discovery_end_round(w, f) : RESULT_OK;
+	if (d->heard)
+		locator_note_contact(locator, LOCATOR_ADVISER);
+	stop(locator);
+	r = locator_has_sentinels(locator) ? discovery_end_round(locator, f)
+					   : RESULT_OK;
 	if (r != RESULT_OK)
 		return r;
 	if (best != NULL && rival == NULL)
-		return found(w, best, f);
-	if (best != NULL || !discovery_has_fallback(w) ||
+		return found(locator, best, f);
+	if (best != NULL || !discovery_has_fallback(locator) ||
 	    d->until - d->began < SILENCE_NS)
-		return fail(w, best, rival, f);
+		return fail(locator, best, rival, f);
 	/* No Sentinel names a master (rules.md: the Sentinels confirm). */
-	w->confirmed_at = d->began;
-	where_found(w, &d->found, true);
+	locator->sentinels.confirmed_at = d->began;
+	locator_found(locator, &d->found, true);
 	return RESULT_OK;
 }
 
 static enum result
-step(struct where *w, const struct session_settings *settings,
+step(struct locator *locator, const struct session_settings *settings,
     int64_t deadline, struct failure *f)
 {
-	struct discovery *d = w->search;
-	bool sentinels = where_has_sentinels(w);
+	struct discovery *d = locator->search;
+	bool sentinels = locator_has_sentinels(locator);
 	const struct asked *best, *rival;
 	int votes;
 	bool all;
 
-	if (d == NULL && (d = discovery_new(w, settings)) == NULL)
-		return failure_as(
-		    RESULT_FAILED, f, STATUS_OS, "out of memory");
+	if (d == NULL && (d = discovery_new(locator, settings)) == NULL)
+		return failure_as(RESULT_FAILED, f, STATUS_OS, "out of memory");
 	if (deadline_now() < d->repeat_at)
 		return RESULT_PENDING;
 	if (!d->running)
-		begin(w, deadline);
-	all = hear_all(w);
+		begin(locator, deadline);
+	all = hear_all(locator);
 	if (sentinels)
 		discovery_discard_outdated(d);
 	best = elect(d, &rival, &votes);
@@ -392,22 +394,27 @@ step(struct where *w, const struct session_settings *settings,
 		return watch_all(d);
 	if (rival != NULL && !sentinels && !d->comparing) {
 		d->comparing = true;
-		begin(w, deadline);
-		return step(w, settings, deadline, f);
+		begin(locator, deadline);
+		return step(locator, settings, deadline, f);
 	}
-	return conclude(w, best, rival, f);
+	if (sentinels) {
+		locator->sentinels.count = d->count;
+		locator->sentinels.votes = votes;
+	}
+	return conclude(locator, best, rival, f);
 }
 
 static int64_t
-watch(const struct where *w, struct pollfd *fd)
+watch(const struct locator *locator, struct pollfd *fd)
 {
-	const struct discovery *d = w->search;
+	const struct discovery *d = locator->search;
 
 	*fd = (struct pollfd){ d->epoll, POLLIN, 0 };
 	return d->wake_at;
 }
 
-const struct where_finder discovery = {
-	.step = step, .watch = watch, .stop = stop, .close = discovery_close,
-	.free = discovery_free
-};
+const struct locator_finder discovery = { .step = step,
+	.watch = watch,
+	.stop = stop,
+	.close = discovery_close,
+	.free = discovery_free };

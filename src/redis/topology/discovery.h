@@ -8,15 +8,15 @@
  *
  * Among Sentinels only the latest configuration counts, and a search waits while
  * any of them promotes a replica.  If none answers, the master that was found
- * before stays.  Their connections are kept for the next search.
+ * before stays, without votes (locator_witnesses()).  Their connections are kept for the next search.
  *
  * Steps of use: settings.finder = &discovery, for sessions (session.h).
  */
 #ifndef DISCOVERY_H
 #define DISCOVERY_H
 
-struct where_finder;
+struct locator_finder;
 
-extern const struct where_finder discovery;
+extern const struct locator_finder discovery;
 
 #endif

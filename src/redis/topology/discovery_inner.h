@@ -18,7 +18,7 @@
 
 struct reply;
 struct session;
-struct where;
+struct locator;
 
 /*
  * Only the Sentinel that leads a failover reports it, so after a majority the
@@ -61,18 +61,18 @@ struct discovery {
 	int64_t wake_at;
 	enum result result; /* why nobody is named, and in words */
 	struct failure why;
-	struct url found; /* where->server, once it is known */
+	struct url found; /* locator->server, once it is known */
 	int count;
 	struct asked asked[URL_HOSTS_MAX];
 };
 
 /* Whether there is a master to fall back on if no Sentinel answers. */
-bool discovery_has_fallback(const struct where *w);
+bool discovery_has_fallback(const struct locator *locator);
 /* Whether A names the master that was found last. */
 bool discovery_is_found(const struct discovery *d, const struct asked *a);
 
 /* As session_begin() and session_step(), for the questions of one round. */
-void discovery_ask_sentinel(const struct where *w, struct asked *a);
+void discovery_ask_sentinel(const struct locator *locator, struct asked *a);
 enum result discovery_step_sentinel(const struct discovery *d, struct asked *a,
     struct reply **reply, struct failure *f);
 /* Copy the master's address from its REPLY into A.  False if it has none. */
@@ -83,8 +83,9 @@ void discovery_discard_outdated(struct discovery *d);
  * RESULT_OK: the vote counts.  Otherwise a replica is being promoted: PENDING
  * until the next round, or RETRY if there is no time for one.
  */
-enum result discovery_end_round(struct where *w, struct failure *f);
-/* Record in W what the Sentinels report about the elected master of EPOCH. */
-void discovery_adopt(struct where *w, int64_t epoch);
+enum result discovery_end_round(struct locator *locator, struct failure *f);
+/* Record in LOCATOR what the Sentinels report about the elected master of
+ * EPOCH. */
+void discovery_adopt(struct locator *locator, int64_t epoch);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include "redis/session/session.h"
 #include "redis/topology/discovery_inner.h"
-#include "redis/url/where.h"
+#include "redis/url/locator.h"
 
 /* A Sentinel that stays silent is not waited for again this soon ... */
 #define SKIP_NS (1000 * DEADLINE_MS)
@@ -23,11 +23,11 @@
 #define STALLED_NS (10000 * DEADLINE_MS)
 
 bool
-discovery_has_fallback(const struct where *w)
+discovery_has_fallback(const struct locator *locator)
 {
-	const struct discovery *d = w->search;
+	const struct discovery *d = locator->search;
 
-	return where_has_sentinels(w) && d->found.host[0] != '\0';
+	return locator_has_sentinels(locator) && d->found.host[0] != '\0';
 }
 
 bool
@@ -64,14 +64,14 @@ is_ahead(const struct discovery *d, const struct asked *a)
 }
 
 void
-discovery_ask_sentinel(const struct where *w, struct asked *a)
+discovery_ask_sentinel(const struct locator *locator, struct asked *a)
 {
-	const struct discovery *d = w->search;
+	const struct discovery *d = locator->search;
 
 	if (!is_ahead(d, a) || d->began - a->promoting_at > PROMOTION_NS)
 		a->view = SENTINEL_UNKNOWN;
 	a->words[0] = "SENTINEL";
-	a->words[2] = w->url->several.service;
+	a->words[2] = locator->url->several.service;
 	if (!a->late)
 		ask(d, a, a->restricted);
 }
@@ -176,17 +176,17 @@ skip_stragglers(struct discovery *d)
 }
 
 enum result
-discovery_end_round(struct where *w, struct failure *f)
+discovery_end_round(struct locator *locator, struct failure *f)
 {
-	struct discovery *d = w->search;
+	struct discovery *d = locator->search;
 	bool promoting = is_promoting(d);
 
 	skip_stragglers(d);
 	if (!promoting || d->promoting_since == 0)
 		d->promoting_since = promoting ? d->began : 0;
-	w->unsettled = promoting && w->holding &&
-		       d->began - d->promoting_since > STALLED_NS;
-	if (!promoting || w->unsettled)
+	locator->sentinels.stalled = promoting && locator->holding &&
+				     d->began - d->promoting_since > STALLED_NS;
+	if (!promoting || locator->sentinels.stalled)
 		return RESULT_OK;
 	d->wake_at = deadline_now() + REPEAT_NS;
 	if (d->wake_at + REPEAT_NS < d->deadline) {
@@ -195,30 +195,34 @@ discovery_end_round(struct where *w, struct failure *f)
 	}
 	return failure_as(RESULT_RETRY, f, STATUS_UNAVAILABLE,
 	    "cannot find the master of '%s': a failover is in progress",
-	    w->url->endpoint);
+	    locator->url->endpoint);
 }
 
 void
-discovery_adopt(struct where *w, int64_t epoch)
+discovery_adopt(struct locator *locator, int64_t epoch)
 {
-	struct discovery *d = w->search;
+	struct discovery *d = locator->search;
+	struct locator_sentinels *said = &locator->sentinels;
 	int64_t now = deadline_now();
 
+	said->replicas = -1;
 	if (epoch != d->epoch)
-		w->promoted_at = epoch > 0 ? now : 0;
+		said->promoted_at = epoch > 0 ? now : 0;
 	for (int i = 0; i < d->count; i++) {
 		const struct sentinel_view *view = &d->asked[i].view;
 
-		if (view->down_after_ms > w->down_after_ms)
-			w->down_after_ms = view->down_after_ms;
+		if (view->down_after_ms > said->down_after_ms)
+			said->down_after_ms = view->down_after_ms;
+		if (view->replicas > said->replicas)
+			said->replicas = view->replicas;
 		/*
 		 * A Sentinel that has just started, or that led the failover,
 		 * understates the master's age: the earliest estimate counts.
 		 */
 		if (epoch > 0)
-			w->promoted_at = deadline_min(
-			    w->promoted_at, now - view->age_ms * DEADLINE_MS);
+			said->promoted_at = deadline_min(said->promoted_at,
+			    now - view->age_ms * DEADLINE_MS);
 	}
 	d->epoch = epoch;
-	w->confirmed_at = d->began;
+	said->confirmed_at = d->began;
 }

@@ -61,9 +61,9 @@ failover_estimate(struct session *s, int64_t deadline)
 
 	if (session_has_sentinels(s)) {
 		f = from_setting("down-after-milliseconds",
-		    s->where->down_after_ms, DOWN_AFTER_MS);
+		    s->locator->sentinels.down_after_ms, DOWN_AFTER_MS);
 		f.outage_ms = f.setting_ms + SENTINEL_EXTRA_MS;
-	} else if (s->where->cluster) {
+	} else if (s->locator->cluster) {
 		f = failover_of_cluster(s, deadline);
 	}
 	return f;

@@ -57,7 +57,7 @@ read_slots(
 		struct node *node = &nodes->at[nodes->count];
 
 		snprintf(node->host, sizeof(node->host), "%s",
-		    where_host(s->where, reply_text(reply_at(master, 0))));
+		    locator_host(s->locator, reply_text(reply_at(master, 0))));
 		snprintf(node->port, sizeof(node->port), "%d",
 		    (unsigned short)reply_integer(reply_at(master, 1), 0));
 		nodes->count += !is_known(nodes, node);
@@ -110,7 +110,7 @@ nodes_go(struct session *s, const struct nodes *nodes, size_t n,
     struct failure *f)
 {
 	const struct node *node = &nodes->at[n];
-	const struct url *server = s->where->server;
+	const struct url *server = s->locator->server;
 
 	if (n >= nodes->count)
 		return failure_as(RESULT_FAILED, f, STATUS_UNAVAILABLE,
@@ -120,7 +120,7 @@ nodes_go(struct session *s, const struct nodes *nodes, size_t n,
 		strcmp(server->port, node->port) == 0))
 		return RESULT_OK;
 	session_close(s);
-	if (where_redirect(s->where, node->host, node->port, false))
+	if (locator_redirect(s->locator, node->host, node->port, LOCATOR_MOVED))
 		return RESULT_OK;
 	return failure_as(RESULT_FAILED, f, STATUS_UNAVAILABLE,
 	    "a node of the cluster has an invalid address: '%.60s:%s'",

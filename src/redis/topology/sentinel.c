@@ -24,9 +24,10 @@ sentinel_read(const struct reply *reply)
 {
 	const char *state = reply_hello(reply, "failover-state");
 	int64_t age_ms = number_field(reply, "role-reported-time");
-	struct sentinel_view view = { SENTINEL_STABLE,
-		number_field(reply, "config-epoch"),
-		number_field(reply, "down-after-milliseconds"), 0 };
+	struct sentinel_view view = { .failover = SENTINEL_STABLE,
+		.epoch = number_field(reply, "config-epoch"),
+		.down_after_ms = number_field(reply, "down-after-milliseconds"),
+		.replicas = number_field(reply, "num-slaves") };
 
 	if (strcmp(state, "reconf_slaves") == 0 ||
 	    strcmp(state, "update_config") == 0)

@@ -24,10 +24,13 @@ struct sentinel_view {
 	enum sentinel_failover failover;
 	int64_t epoch;	       /* rises with each failover; -1: unknown */
 	int64_t down_after_ms; /* -1: unknown */
-	int64_t age_ms; /* the master has been one for at least this long */
+	int64_t age_ms;	  /* the master has been one for at least this long */
+	int64_t replicas; /* that it could promote; -1: unknown */
 };
 
-#define SENTINEL_UNKNOWN ((struct sentinel_view){ SENTINEL_STABLE, -1, -1, 0 })
+#define SENTINEL_UNKNOWN         \
+	((struct sentinel_view){ \
+	    .epoch = -1, .down_after_ms = -1, .replicas = -1 })
 
 /* Read the reply to SENTINEL MASTER.  An error gives SENTINEL_UNKNOWN. */
 struct sentinel_view sentinel_read(const struct reply *reply);

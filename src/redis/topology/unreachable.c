@@ -23,7 +23,7 @@ contains(const struct text *nodes, const char *host, const char *port)
 bool
 unreachable_add(struct text *nodes, const struct session *s)
 {
-	const struct url *node = s->where->server;
+	const struct url *node = s->locator->server;
 
 	if (contains(nodes, node->host, node->port))
 		return false;
@@ -39,5 +39,5 @@ unreachable_is_target(const struct text *nodes, const struct session *s,
 
 	return reply_kind(reply) == REPLY_ERROR &&
 	       cluster_parse_redirect(reply_text(reply), &to) &&
-	       contains(nodes, where_host(s->where, to.host), to.port);
+	       contains(nodes, locator_host(s->locator, to.host), to.port);
 }

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/os/task.h"
+#include "base/time/deadline.h"
 #include "redis/url/url.h"
 
 /* What the helper writes: at most PIPE_BUF bytes, so it comes as a whole. */
@@ -67,6 +68,7 @@ look_up_name(const struct url *url, int out)
 	    a.error == EAI_NODATA)
 		a.error = look_up(url, 0, &a.list);
 	a.system = errno;
+	a.list.looked_up_at = deadline_now();
 	(void)!write(out, &a, sizeof(a));
 }
 
@@ -171,6 +173,7 @@ resolve_url(struct resolve_helper *helper, const struct url *url,
 	struct answer a = { .error = EAI_SYSTEM };
 	ssize_t n;
 
+	list->looked_up_at = 0;
 	if (url->unix_socket) {
 		list->count = 1;
 		list->at[0].len = sizeof(list->at[0].u.un);

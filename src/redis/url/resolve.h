@@ -12,6 +12,7 @@
 #define RESOLVE_H
 
 #include <netinet/in.h>
+#include <stdint.h>
 #include <sys/socket.h>
 #include <sys/types.h>
 #include <sys/un.h>
@@ -34,6 +35,7 @@ struct resolve_address {
 
 struct resolve_list {
 	int count;
+	int64_t looked_up_at; /* deadline.h; 0: there was no name to look up */
 	struct resolve_address at[RESOLVE_MAX];
 };
 

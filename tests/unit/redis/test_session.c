@@ -1307,11 +1307,14 @@ a_name_is_resolved_again_after_a_timeout_or_a_hang_up(void **state)
 	const char *new_port = strchr(new_endpoint, ':') + 1;
 
 	(void)state;
-	snprintf(text, sizeof(text), "redis://two:%s", new_port);
 	for (int hangs_up = 0; hangs_up <= 1; hangs_up++) {
-		struct session *s = session_to(text);
+		struct session *s;
 		struct reply *none;
 
+		/* The process remembers the last answer for each name. */
+		name_of_two = hangs_up ? "two" : "pair";
+		snprintf(text, sizeof(text), "redis://%s:%s", name_of_two, new_port);
+		s = session_to(text);
 		other_port = atoi(strchr(old_endpoint, ':') + 1);
 		assert_string_equal(answer(s, WORDS("who")), "old");
 		other_port = atoi(new_port);
@@ -1580,32 +1583,6 @@ a_child_leaves_its_parents_resolver_alone(void **state)
 }
 
 static void
-half_of_the_time_stays_for_old_addresses(void **state)
-{
-	struct transport t = { .fd = -1 };
-	struct where where = { .url = &url, .server = &url, .doubtful = true };
-	int64_t deadline = deadline_after_ms(1000000), half;
-	struct pollfd fd;
-
-	(void)state;
-	session_free(session_to("redis://slow"));
-	forget_children();
-	assert_int_equal(
-	    transport_open(&t, &where, deadline, &why), RESULT_PENDING);
-	assert_true(transport_watch(&t, &fd) == deadline);
-	assert_int_equal(fd.fd, t.helper.fd);
-	assert_int_equal(fd.events, POLLIN);
-	transport_shut(&t);
-	where.addresses.count = 1;
-	assert_int_equal(
-	    transport_open(&t, &where, deadline, &why), RESULT_PENDING);
-	half = deadline - t.budget / 2;
-	assert_true(transport_watch(&t, &fd) == half);
-	transport_shut(&t);
-	no_helper_is_left();
-}
-
-static void
 a_tcp_connection_notices_a_dead_peer(void **state)
 {
 	static const struct {
@@ -1629,7 +1606,6 @@ a_tcp_connection_notices_a_dead_peer(void **state)
 	other_port = port;
 	snprintf(text, sizeof(text), "redis://two:%d", port);
 	s = session_to(text);
-	s->where->doubtful = s->where->unresolved = true;
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
 	for (size_t i = 0; i < COUNT(options); i++) {
 		int value = 0;
@@ -1640,8 +1616,6 @@ a_tcp_connection_notices_a_dead_peer(void **state)
 		    0);
 		assert_int_equal(value, options[i].value);
 	}
-	/* The name is not resolved again before the next failure. */
-	assert_false(s->where->doubtful || s->where->unresolved);
 	session_free(s);
 	stop_process(pid);
 	(void)close(fd);
@@ -1696,7 +1670,6 @@ main(void)
 		cmocka_unit_test(
 		    a_name_gives_its_first_sixteen_addresses_or_a_reason),
 		cmocka_unit_test(a_child_leaves_its_parents_resolver_alone),
-		cmocka_unit_test(half_of_the_time_stays_for_old_addresses),
 		cmocka_unit_test(a_tcp_connection_notices_a_dead_peer),
 	};
 

@@ -40,7 +40,7 @@ static X509 *ca, *intermediate, *stranger, *good;
 
 static SSL_CTX *server;
 static struct url url, announced;
-static struct where where;
+static struct locator locator;
 static struct failure why;
 
 struct link {
@@ -133,13 +133,14 @@ go_to(const char *text, const char *host)
 	url.use.ca_hint = "CA hint";
 	url.use.name_hint = "name hint";
 	url.use.cert_hint = "certificate hint";
-	where = (struct where){ .url = &url,
+	locator = (struct locator){ .url = &url,
 		.server = &url,
-		.addresses = { .count = 1, .at = { address } } };
+		.addresses = { .list = { .count = 1, .at = { address } },
+		    .fresh_until = DEADLINE_NEVER } };
 	if (host == NULL)
 		return;
 	assert_true(url_elsewhere(&url, host, "7000", &announced));
-	where.server = &announced;
+	locator.server = &announced;
 }
 
 /* Let the client go on, and accept its connection if it has made one. */
@@ -147,7 +148,7 @@ static enum result
 step(struct link *link)
 {
 	enum result r = transport_open(
-	    &link->client, &where, deadline_after_ms(50000), &why);
+	    &link->client, &locator, deadline_after_ms(50000), &why);
 	int fd = accept4(listener, NULL, NULL, SOCK_NONBLOCK);
 
 	if (fd != -1) {
@@ -704,7 +705,7 @@ TEST(a_server_that_never_answered_may_not_speak_tls)
 	/* This would raise SIGPIPE with write(2). */
 	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
 	(void)close(ends[1]);
-	link.client.tls = tls_new(&where, NULL);
+	link.client.tls = tls_new(&locator, NULL);
 	(void)signal(SIGPIPE, SIG_DFL);
 	assert_int_equal(
 	    tls_shake_hands(link.client.tls, ends[0], &want, NULL, &why),
@@ -718,7 +719,7 @@ TEST(a_server_that_never_answered_may_not_speak_tls)
 	assert_int_equal(fd.fd, link.client.fd);
 	assert_int_equal(fd.events, POLLIN);
 	disconnect(&link);
-	where.answered = true;
+	locator.contact = LOCATOR_SERVER;
 	assert_int_equal(answer_with("", 0), RESULT_BROKEN);
 	assert_string_equal(why.text, NO_TLS "it closed the connection");
 }
@@ -755,7 +756,7 @@ TEST(a_session_is_resumed_once_beside_the_connection_that_verified_it)
 	go_to("rediss://db", NULL);
 	url.use.cacert = "resumed";
 	write_certificates("resumed", LIST(ca));
-	where.generation = 7;
+	locator.generation = 7;
 	reconnect(&first);
 	assert_int_equal(shake_hands(&second), RESULT_OK);
 	assert_true(openssl.SSL_session_reused(second.server));
@@ -765,7 +766,7 @@ TEST(a_session_is_resumed_once_beside_the_connection_that_verified_it)
 	assert_true(resumes());
 	reconnect(&first);
 	reconnect(&first);
-	where.generation++;
+	locator.generation++;
 	assert_false(resumes());
 	reconnect(&first);
 	write_certificates("resumed", LIST(ca));

@@ -14,8 +14,6 @@
 
 #include "base/error/failure.h"
 #include "base/secrets/password.h"
-#include "base/error/status.h"
-#include "redis/url/where.h"
 
 /* The result is valid for the next few calls. */
 static struct url
@@ -973,40 +971,6 @@ an_announced_port_may_be_any_from_1_to_65535(void **state)
 	assert_false(url_elsewhere(&u, "h", "65536", &other));
 }
 
-static void
-a_loss_counts_once_and_ends_a_redirect(void **state)
-{
-	struct url u = good("redis://a");
-	struct where w = { .url = &u, .server = &u, .doubtful = true };
-
-	(void)state;
-	w.addresses.count = 1;
-	assert_false(where_redirect(&w, "b", "0", true));
-	assert_int_equal(w.generation, 0);
-	assert_true(where_redirect(&w, "b", "7", true));
-	assert_string_equal(where_host(&w, ""), "b");
-	assert_int_equal(w.addresses.count, 0);
-	assert_false(where_is_sought(&w));
-	where_lost(&w, 0);
-	assert_false(w.lost);
-	assert_string_equal(w.server->endpoint, "b:7");
-	where_lost(&w, 1);
-	where_lost(&w, 1);
-	assert_int_equal(w.generation, 2);
-	assert_int_equal(w.changes, 1);
-	assert_false(where_is_sought(&w));
-	assert_ptr_equal(w.server, &u);
-	assert_true(w.lost);
-	assert_false(w.asking);
-	assert_true(where_redirect(&w, "b", "7", false));
-	assert_true(where_redirect(&w, "", "", false));
-	assert_ptr_equal(w.server, &u);
-	assert_int_equal(w.changes, 4);
-	where_elsewhere(&w, w.generation);
-	assert_true(w.doubtful && w.lost);
-	free(w.redirected);
-}
-
 int
 main(void)
 {
@@ -1056,7 +1020,6 @@ main(void)
 		cmocka_unit_test(
 		    an_empty_password_is_no_secret_and_a_hint_is_optional),
 		cmocka_unit_test(an_announced_port_may_be_any_from_1_to_65535),
-		cmocka_unit_test(a_loss_counts_once_and_ends_a_redirect),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * An open connection follows its server's name (rules.md: a name that moves).
+ *
+ * The name is looked up again whenever its addresses are no longer fresh.  If
+ * they lack the address of the connection, a second session probes them.  None
+ * of this waits, and none of it can fail a request.
+ *
+ * Steps of use: settings.has_moved = relocation_step, for sessions (session.h).
+ */
+#ifndef RELOCATION_H
+#define RELOCATION_H
+
+struct session;
+
+/*
+ * Returns whether S must reconnect, because the name has lost its address and a
+ * server has answered at a new one.  Sets when to call it again.
+ */
+bool relocation_step(struct session *s);
+
+#endif

@@ -3,6 +3,7 @@
 #include "base/time/backoff.h"
 #include "base/error/failure.h"
 #include "lock/backend.h"
+#include "lock/lease.h"
 #include "redis/topology/failover.h"
 #include "redis/session/proxy.h"
 #include "redis/session/session.h"
@@ -165,8 +166,8 @@ back_off(struct pursuit *p)
 }
 
 /*
- * rules.md: a default lease covers a failover.  If this renewal gets no answer
- * the shorter lease still holds, and the next renewal is due at once.
+ * Only the first reply shows what a failover needs.  If this renewal gets no
+ * answer the shorter lease still holds, and the next renewal is due at once.
  */
 static enum result
 cover_failover(struct pursuit *p)
@@ -174,10 +175,10 @@ cover_failover(struct pursuit *p)
 	struct lock *lock = p->lock;
 	struct failover failover;
 
-	if (!lock->want.default_ttl || lock->session == NULL)
+	if (!lock->want.renewed || lock->want.endless || lock->session == NULL)
 		return RESULT_OK;
 	failover = failover_estimate(lock->session, request_deadline(p));
-	if (!deadline_terms_cover(&lock->want.terms, failover.outage_ms))
+	if (!lease_cover_failover(&lock->want, &failover))
 		return RESULT_OK;
 	return perform(p, LOCK_RENEW, request_deadline(p), NULL);
 }

@@ -15,6 +15,7 @@
 
 #include "base/time/backoff.h"
 #include "base/time/duration.h"
+#include "lock/lease.h"
 
 #define POLL_MS 100
 /* With notifications, which come from one server and so may be missing. */
@@ -121,7 +122,9 @@ advance_all(struct quorum_lock *p)
 static int64_t
 min_uptime_s(const struct lock *lock)
 {
-	return (lock->want.terms.ttl / DEADLINE_MS + 999) / 1000 + 1;
+	int64_t ms = lease_with_slew_ms(lock->want.terms.ttl / DEADLINE_MS);
+
+	return (ms + 999) / 1000 + 1;
 }
 
 static void

@@ -8,6 +8,7 @@
 #include "base/error/limits.h"
 #include "base/text/number.h"
 #include "base/text/span.h"
+#include "lock/lease.h"
 #include "lock/lock.h"
 #include "redis/session/reply.h"
 
@@ -66,6 +67,7 @@ enum {
 	NOTE_ADVISORY = 'v',
 	NOTE_DUE = 'd',
 	NOTE_KEEP_SUMMARY = 'k',
+	NOTE_REQUESTED_TTL = 't',
 	NOTE_RESET_BY = 'b',
 	NOTE_RESULT = 'r',
 	NOTE_OUTPUT = 'o',
@@ -110,6 +112,8 @@ take_notes(struct record *r, struct snapshot_text *left)
 			r->due = record_number(&note);
 		} else if (kind == NOTE_KEEP_SUMMARY) {
 			r->summary_ms = record_number(&note);
+		} else if (kind == NOTE_REQUESTED_TTL) {
+			r->ttl = record_number(&note);
 		} else if (kind == NOTE_RESULT) {
 			take_result(r, note);
 		}
@@ -257,34 +261,13 @@ put(struct text *t, const char *string)
 	text_add(t, string, strlen(string) + 1);
 }
 
-void
-record_tail(struct text *t, const struct lock *lock, const char *id,
-    char *const *keys, size_t key_count)
+/* In the order of protocol.md, "Notes". */
+static void
+put_notes(struct text *t, const struct lock *lock)
 {
 	const struct lock_request *want = &lock->want;
-	const struct deadline_terms *terms = &want->terms;
-	const struct owner *o = want->owner;
-	/* 0: nobody renews it, and so nobody comes back with it. */
-	int64_t hold = want->renewed ? terms->renew + terms->io : 0;
+	int64_t ttl_ms = want->terms.ttl / DEADLINE_MS;
 
-	text_empty(t);
-	text_format(t, "%s %" PRId64 " %d %" PRId64 " ", id,
-	    terms->ttl / DEADLINE_MS, want->limit, want->min_hold_ms);
-	/* What a script does under its lock is no run. */
-	if (want->handback)
-		text_put(t, "-");
-	else
-		text_format(t, "%d", want->keep_history);
-	text_format(t, " %" PRId64 " %zu ", hold / DEADLINE_MS, key_count);
-	for (size_t i = 0; i < key_count && key_count > 1; i++)
-		put(t, keys[i]);
-	put(t, strcmp(lock->token, id) == 0 ? "" : lock->token);
-	put(t, !want->handback ? "c" : want->renewed ? "s" : "l");
-	put(t, o->user);
-	put(t, o->host);
-	put(t, o->pid);
-	put(t, o->command);
-	put(t, o->reason);
 	if (lock->survivors[0] != '\0')
 		text_format(t, "w%s%c", lock->survivors, '\0');
 	if (lock->failed_run.status != 0)
@@ -301,15 +284,47 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 		put(t, "x");
 	if (want->advisory)
 		put(t, "v");
+	if (lease_server_ms(want) != ttl_ms)
+		text_format(t, "t%" PRId64 "%c", ttl_ms, '\0');
 	if (want->handback)
 		return;
-	/* In the order of protocol.md, "Notes". */
 	if (want->schedule != NULL || want->due_ms > 0)
 		text_format(t, "d%" PRId64 "%c", want->due_ms, '\0');
 	if (want->summary_ms < 0)
 		put(t, "k-");
 	else
 		text_format(t, "k%" PRId64 "%c", want->summary_ms, '\0');
+}
+
+void
+record_tail(struct text *t, const struct lock *lock, const char *id,
+    char *const *keys, size_t key_count)
+{
+	const struct lock_request *want = &lock->want;
+	const struct deadline_terms *terms = &want->terms;
+	const struct owner *o = want->owner;
+	/* 0: nobody renews it, and so nobody comes back with it. */
+	int64_t hold = want->renewed ? terms->renew + terms->io : 0;
+
+	text_empty(t);
+	text_format(t, "%s %" PRId64 " %d %" PRId64 " ", id,
+	    lease_server_ms(want), want->limit, want->min_hold_ms);
+	/* What a script does under its lock is no run. */
+	if (want->handback)
+		text_put(t, "-");
+	else
+		text_format(t, "%d", want->keep_history);
+	text_format(t, " %" PRId64 " %zu ", hold / DEADLINE_MS, key_count);
+	for (size_t i = 0; i < key_count && key_count > 1; i++)
+		put(t, keys[i]);
+	put(t, strcmp(lock->token, id) == 0 ? "" : lock->token);
+	put(t, !want->handback ? "c" : want->renewed ? "s" : "l");
+	put(t, o->user);
+	put(t, o->host);
+	put(t, o->pid);
+	put(t, o->command);
+	put(t, o->reason);
+	put_notes(t, lock);
 }
 
 void

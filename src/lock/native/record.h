@@ -35,7 +35,8 @@ struct record {
 	struct snapshot_text shared;
 	struct snapshot_text tail;  /* all that follows */
 	struct snapshot_text id, token;
-	int64_t ttl, limit, cool, keep; /* keep -1: no run */
+	int64_t ttl;		   /* as its client counts it */
+	int64_t limit, cool, keep; /* keep -1: no run */
 	struct snapshot_names names;
 	enum snapshot_kind kind;
 	struct snapshot_owner owner;

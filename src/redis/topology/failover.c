@@ -51,6 +51,8 @@ failover_of_cluster(struct session *s, int64_t deadline)
 	 * half before a majority has heard of the failure.
 	 */
 	f.outage_ms = 2 * f.setting_ms + CLUSTER_EXTRA_MS;
+	/* It pings as late, and refuses writes a timeout after that. */
+	f.cut_off_ms = f.setting_ms + f.setting_ms / 2;
 	return f;
 }
 

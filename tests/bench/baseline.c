@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The rows "baseline": a wrap and a hand-over relative to release 1.6.0.  A
- * second copy of that release is the control, which shows the noise.
+ * The rows "baseline": a wrap and a hand-over relative to the last release.
+ * A second copy of that release is the control, which shows the noise.
  */
 #include <unistd.h>
 
 #include "bench.h"
 
-#define RELEASE "build/optimised/0d2e9024/build/netflock"
+#define RELEASE "build/optimised/447f410f/build/netflock"
 #define BATCHES 30
 #define WAITERS 20
 #define MILLION 1e6
@@ -106,7 +106,7 @@ bench_baseline(void)
 	};
 
 	if (access(RELEASE, X_OK) == -1) {
-		puts("#1.6.0 is not built: that needs a full git clone");
+		puts("#the last release is not built: use a full git clone");
 		return;
 	}
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The rows "supervisor": the processor time of a survey, an idle holder and an outage, relative to release 1.6.0.
+"""The rows "supervisor": the processor time of a survey, an idle holder and an outage, relative to the last release.
 
 usage: supervisor.py NETFLOCK ROUNDS [survey | holders]
 It starts a server of its own, beside the socket that $NETFLOCK_URL names.  "holders" are the idle and outage rows.
@@ -26,7 +26,7 @@ from peers import TESTS, workplace
 sys.path.insert(0, TESTS)
 from tools.topology import Servers, url  # noqa: E402
 
-RELEASED = os.path.join(TESTS, "../build/optimised/0d2e9024/build/netflock")
+RELEASED = os.path.join(TESTS, "../build/optimised/447f410f/build/netflock")
 VERSIONS = ("current", "released")
 GOAL = 1.10  # no slower, within the noise
 
@@ -136,7 +136,7 @@ def print_ratio(what, rounds, case):
     ratios = sorted(used[(*case, "current")] / used[(*case, "released")] for used in rounds)
     released_ms = median(used[(*case, "released")] for used in rounds) * 1e3
     print(f"supervisor|{what}|{median(ratios):.3f}|x|{GOAL}")
-    print(f"#          from {ratios[0]:.2f} to {ratios[-1]:.2f}; 1.6.0 takes {released_ms:.1f} ms", flush=True)
+    print(f"#          from {ratios[0]:.2f} to {ratios[-1]:.2f}; the release takes {released_ms:.1f} ms", flush=True)
 
 
 def survey_rows(_server, rounds):
@@ -159,7 +159,7 @@ PARTS = {"survey": survey_rows, "holders": holders_rows}
 
 def main(netflock, rounds, parts):
     if not os.path.exists(RELEASED):
-        print("#1.6.0 is not built: that needs a full git clone")
+        print("#the last release is not built: use a full git clone")
         return
     with workplace(), Servers(".") as servers:
         server = servers.start()

@@ -255,15 +255,17 @@ waited() {
 	finish "$subscriber"
 }
 
-@test "a scheduled job stays paused after an eviction, also if the last release has paused it" {
-	use_release
-	for side in new old; do
+@test "a scheduled job stays paused after an eviction, also if its pause was stored with an expiry" {
+	for writer in current 1.6.0; do
 		$R FLUSHALL >/dev/null
-		$side netflock --schedule '* * * * *' "$lock" -- true
-		$side netflock --pause 1d "$lock"
-		[ $side = new ] || try --schedule '* * * * *' "$lock" -- true
+		netflock --schedule '* * * * *' "$lock" -- true
+		netflock --pause 1d "$lock"
+		if [ $writer = 1.6.0 ]; then
+			assert_equal "$($R EXPIRE "netflock:{$lock}:freed:#pause" 259200)" 1
+			try --schedule '* * * * *' "$lock" -- true
+		fi
 		evict
-		assert_equal "$(netflock status --json "$lock" | jq -r '.. | .health? // empty')" paused "paused by $side"
+		assert_equal "$(netflock status --json "$lock" | jq -r '.. | .health? // empty')" paused "paused by $writer"
 	done
 }
 
@@ -283,16 +285,10 @@ waited() {
 	assert_status 0
 }
 
-@test "a holder of the last release restores its lock at its next renewal, or reports the loss" {
+@test "a holder of the last release is recalled" {
 	use_release
-	old hold "$lock" -t "$(lasting 3000)ms"
-	wait_until have_renewed
-	assert_survives flush
 	old hold_idle
-	flush
-	waited -n --io-timeout "$(stretch 100)ms"
-	release_holder
-	assert_status 76
+	assert_survives flush
 }
 
 @test "a waiter of the last release outlasts a recall" {
@@ -322,11 +318,4 @@ waited() {
 		hold_idle
 		assert_survives flush
 	done
-}
-
-# bats test_tags=long
-@test "the last release fails the chaos of a cache" {
-	use_release
-	NETFLOCK=$OLD run python3 -B "$TESTS/faults/chaos.py" --only cache --seconds 10 3>&- 4>&-
-	grep -q '^not ok .* no call gets the lock of a running job' <<<"$output" || fail "$output"
 }

@@ -22,10 +22,10 @@ sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from hosts import CRONTAB, NETFLOCK, RELEASED  # noqa: E402
 from model import DAY, MINUTE  # noqa: E402
 from month import DEFAULT_SEED, Month, check_situations, spans  # noqa: E402
-from oracle import OLD_SITUATIONS, SITUATIONS  # noqa: E402
+from oracle import SITUATIONS  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
-CURRENT, OLD = "this build", "1.6.0"
+CURRENT, OLD = "this build", "the last release"
 PROGRAMS = {CURRENT: NETFLOCK, OLD: RELEASED}
 
 
@@ -49,7 +49,7 @@ FLEETS = {
 class MixedMonth(Month):
     """All hosts begin with the last version of FLEET, so the others inherit its data."""
 
-    by_hand_chance = 0.2  # it has more situations to meet
+    by_hand_chance = 0.2  # the versions share them
 
     def __init__(self, fleet, span, seed):
         self.fleet, self.names = fleet, string.ascii_lowercase[:fleet.size]
@@ -113,7 +113,7 @@ def main(words):
         tap.note(f"{month.oracle.summary()}; {dict(month.incidents)}; starts on {' '.join(sorted(month.starters))}; "
                  f"{time.monotonic() - began:.1f} s")
         if OLD in fleet.versions and (long or fleet.days > 1):  # one day is too short to have them all
-            check_situations(tap, month.oracle.situations(), SITUATIONS | OLD_SITUATIONS)
+            check_situations(tap, month.oracle.situations(), SITUATIONS)
     return tap.finish()
 
 

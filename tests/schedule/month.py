@@ -28,11 +28,10 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from hosts import CRON_VARIABLES, CRONTAB, FILES, NETFLOCK, RELEASED  # noqa: E402
+from hosts import CRON_VARIABLES, CRONTAB, FILES, NETFLOCK  # noqa: E402
 from hosts import Cron, Host, Loop, Simulation, wait_for  # noqa: E402
 from model import DAY, HOUR, MINUTE, Entry, clock_changes, due_times, main_loop, utc  # noqa: E402
-from oracle import FALSE_REPAIR, GRACE, PLAIN_FAILURE, SITUATIONS, SKEW  # noqa: E402
-from oracle import Check, Metrics, Oracle, Run, overlaps  # noqa: E402
+from oracle import GRACE, SITUATIONS, SKEW, Check, Metrics, Oracle, Run, overlaps  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
 JOBS = {"poll": "0-8/2 12,18 * * *", "import": "1 12,18 * * *", "report": "3,7 12,18 * * *",
@@ -112,7 +111,6 @@ class Month(Simulation):
     jobs, skews = JOBS, SKEWS
     hang_chance = 0.15  # for each window
     by_hand_chance = 0.08  # for each minute and each job that has not failed
-    program = NETFLOCK  # that is judged; any other is old
 
     def __init__(self, zone, begin, end, seed, switches=False):
         super().__init__(zone, begin, end)
@@ -130,7 +128,7 @@ class Month(Simulation):
         self.server = self.start_server()
         self.settings.update(SLEEPSHIM_RETRIES="1", SLEEPSHIM_HANGING="1")
         kinds = [Passes, Loop, *(self.rng.choice((Passes, Loop)) for _ in self.names[2:])]
-        self.hosts = {name: self.add(kind, Host(name, program=self.program)) for name, kind in zip(self.names, kinds)}
+        self.hosts = {name: self.add(kind, Host(name)) for name, kind in zip(self.names, kinds)}
         for host in self.names:
             self.install(host, self.release)
             self.set_endings(host, {})
@@ -150,14 +148,14 @@ class Month(Simulation):
 
     def programs(self):
         """Those that an operator uses."""
-        return [self.program]
+        return [NETFLOCK]
 
     def draws_for(self, subject):
         """What the operator does depends on races between hosts, which must not change any later draw."""
         return random.Random(f"{self.seed} {self.now} {subject}")
 
-    def netflock(self, *words, program=None):
-        return subprocess.run([program or self.program, *words], text=True, capture_output=True,
+    def netflock(self, *words, program=NETFLOCK):
+        return subprocess.run([program, *words], text=True, capture_output=True,
                               env={**self.settings, "NETFLOCK_CONFIG": os.devnull})
 
     def install(self, host, release):
@@ -233,8 +231,8 @@ class Month(Simulation):
             self.expect_status(result, os.EX_TEMPFAIL)
         else:
             self.expect_status(result, status)
-            record.by_hand.append(Run(self.now, status=status, own=False, shared=shared, old=program != self.program,
-                                      end=self.now, recorded_by=self.servers.reading()))
+            record.by_hand.append(Run(self.now, status=status, own=False, end=self.now,
+                                      recorded_by=self.servers.reading()))
 
     def rerun(self, job, host, fails):
         """The oracle does not know that a rerun can claim a due time, so the latest one must have started."""
@@ -278,7 +276,7 @@ class Month(Simulation):
             metrics = parse_metrics(self.netflock("status", "--prometheus", name, program=program).stdout)
             self.log(program, "status", result.returncode, unhealthy, metrics)
             self.oracle.checks.append(Check(self.now, result.returncode, sorted(map(job_of, unhealthy)), metrics,
-                                            old=program != self.program))
+                                            old=program != NETFLOCK))
 
     def plan(self, when, action, *arguments):
         self.agenda.append((when, action, arguments))
@@ -410,23 +408,20 @@ class Month(Simulation):
     def run_of(self, event, due):
         machine, ending = self.hosts[event.host], self.endings[event.host].get(event.job)
         return Run(self.now, due, event.host, status=3 if ending == FAIL else 0,
-                   plain=self.is_plain(event.job, event.host), old=machine.host.program != self.program,
+                   plain=self.is_plain(event.job, event.host),
                    quiet=isinstance(machine, Passes) and not machine.host.as_cron,
                    end=math.inf if ending == HANG else self.now, recorded_by=self.servers.reading(),
                    minute=event.clock // MINUTE)
 
-    def is_shown(self, job, start):
+    def is_shown(self, job):
         """No message reports the status of a plain line, and its next run may come before the next check."""
-        if start.old:
-            table = self.netflock("status", "shop").stdout
-            return bool(re.search(rf"^shop/\S*{job}.* exit 3 +{start.host} ", table, re.MULTILINE))
         age = math.ceil(self.servers.reading() - self.now) + 10
         failures = self.netflock("history", "--failed", "--json", "--since", f"{age}s", "shop/*")
         return any((job_of(run["name"]), run["status"]) == (job, 3) for run in json.loads(failures.stdout))
 
     def record_start(self, event):
         start = self.run_of(event, due=event.value)
-        if start.status and start.plain and not self.is_shown(event.job, start):
+        if start.status and start.plain and not self.is_shown(event.job):
             self.unexplained.append(f"hidden status: {event}")
         self.oracle.jobs[event.job].starts.append(start)
         self.incidents["start with --as-cron"] += self.hosts[event.host].host.as_cron
@@ -516,13 +511,6 @@ class Control(Month):
             machine.write("etc/remind", "")
 
 
-class ReleasedMonth(Month):
-    """The oracle judges 1.6.0 as it does this build, so it must miss an alarm for each of REASONS alone."""
-
-    REASONS = (PLAIN_FAILURE, FALSE_REPAIR)
-    program = RELEASED
-
-
 def spans(long):
     """Return a name, a zone, and the first and last time for each simulation."""
     if long:
@@ -532,42 +520,31 @@ def spans(long):
             for season, change in zip(("spring", "autumn"), clock_changes("Europe/Berlin", 2024))]
 
 
-def new_month(kind, span, seed):
-    name, zone, begin, end = span
-    return kind(zone, begin, end, f"{seed} {begin}", switches="spring" not in name)
-
-
 def check_situations(tap, seen, wanted):
     tap.check(wanted <= set(seen), "the check has met each situation", sorted(wanted - set(seen)))
 
 
-def check_controls(tap):
+def check_control(tap):
     autumn = spans(long=False)[-1]
     noon = autumn[-1] // DAY * DAY + 12 * HOUR
     with Control("UTC", noon - HOUR, noon + HOUR, seed=0) as control:
         unreported = Control.KINDS - {fault.split(":")[0] for fault in control.play()}
     tap.check(not unreported, "the control: the oracle reports each kind of fault", sorted(unreported))
-    with new_month(ReleasedMonth, autumn, DEFAULT_SEED) as released:
-        faults = released.play()
-    for reason, other in itertools.permutations(released.REASONS):
-        missing = [fault for fault in faults if "missing alarm" in fault and reason in fault and other not in fault]
-        tap.check(missing, f"the control: 1.6.0 misses the alarm for {reason}", faults)
-        tap.note(*missing[:1])
 
 
 def main(words):
     tap, seeds = Tap(limit=20), [word for word in words if not word.startswith("--")] or [DEFAULT_SEED]
     long, seen = "--long" in words, collections.Counter()
-    for seed, span in itertools.product(seeds, spans(long)):
+    for seed, (name, zone, begin, end) in itertools.product(seeds, spans(long)):
         began = time.monotonic()
-        with new_month(Month, span, seed) as month:
+        with Month(zone, begin, end, f"{seed} {begin}", switches="spring" not in name) as month:
             faults = month.play()
         seen += month.oracle.situations()
-        tap.check(not faults, f"{span[0]}, seed {seed}: the work is done once, or somebody is told", faults)
+        tap.check(not faults, f"{name}, seed {seed}: the work is done once, or somebody is told", faults)
         tap.note(f"{month.oracle.summary()}; {dict(month.incidents)}; {time.monotonic() - began:.1f} s")
     if long or DEFAULT_SEED in seeds:
         check_situations(tap, seen, SITUATIONS)
-    check_controls(tap)
+    check_control(tap)
     return tap.finish()
 
 

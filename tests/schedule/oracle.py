@@ -6,10 +6,7 @@ host could start it.
 
 The check must fail exactly while a job is not paused, and its latest own run has failed, or it is overdue or piled up.
 Own runs are those for a due time, and reruns.  Only they count in the metrics, unlike an unrelated command under the
-job's lock.  An old run is one that 1.6.0 has made beside this build.  There are three exceptions for it:
-  - An old run of a plain line is stored as a success, whatever its status.  The table must show that status.
-  - The metrics may count an old unrelated command.
-  - The check of 1.6.0 may take an unrelated success for a repair, if that is old or shares a plain line's lock.
+job's lock.  The last release is judged by the same rules.
 
 netflock does not report two kinds of loss if a later due time starts within the grace.  The summary counts them:
   - "without a host": no host completed a pass while the due time could start.
@@ -44,10 +41,8 @@ FALSE_FAILURE = "an unrelated failure after a success"
 REPAIR = "a rerun that repairs"
 FAILED_RERUN = "a rerun that fails"
 SITUATIONS = {PLAIN_FAILURE, FALSE_REPAIR, FALSE_FAILURE, REPAIR, FAILED_RERUN}
-TOLERATED = "a plain line's status that 1.6.0 has stored"
-OLD_SITUATIONS = {TOLERATED, f"{FALSE_REPAIR}, by 1.6.0", f"{FALSE_FAILURE}, by 1.6.0"}
 
-# ALARMS: the sorted names of the unhealthy jobs.  METRICS: those of each job.  OLD: 1.6.0 has reported them.
+# ALARMS: the sorted names of the unhealthy jobs.  METRICS: those of each job.  OLD: from the last release.
 Check = collections.namedtuple("Check", "time status alarms metrics old")
 Metrics = collections.namedtuple("Metrics", "failed successes failures last_success")
 
@@ -63,9 +58,7 @@ class Run:
     host: str = ""
     status: int = 0
     own: bool = True  # as opposed to an unrelated command
-    shared: bool = False  # an unrelated command with -s
     plain: bool = False  # a plain line of --as-cron
-    old: bool = False
     renamed: bool = False  # an edit has renamed its job while it was hanging
     quiet: bool = False  # its host does not report an overrun
     end: float = 0  # math.inf while it hangs
@@ -74,7 +67,7 @@ class Run:
 
     @property
     def failed(self):
-        return self.status != 0 and not (self.plain and self.old)
+        return self.status != 0
 
 
 @dataclasses.dataclass
@@ -117,18 +110,11 @@ class JobRecord:
         last = next((start for start in reversed(self.starts) if start.time < now), Run(0))
         return any(last.due < due < now - GRACE and not self.is_excused(due) for due in self.dues)
 
-    def allowed_failed(self, check):
-        """The values that CHECK may report for "the job has failed"."""
-        if overlaps(self.pauses, check.time, check.time):
-            return {False}
-        _, last, unrelated = self.latest(check.time)
-        may_be_fooled = check.old and any(run.old or run.shared and last.plain for run in unrelated if not run.failed)
-        return {last.failed or self.is_piled_up(check.time), *[False] * may_be_fooled}
+    def has_failed(self, now):
+        return not overlaps(self.pauses, now, now) and (self.latest(now)[1].failed or self.is_piled_up(now))
 
-    def allowed_alarm(self, check):
-        if not overlaps(self.pauses, check.time, check.time) and self.is_overdue(check.time):
-            return {True}
-        return self.allowed_failed(check)
+    def has_alarm(self, now):
+        return self.has_failed(now) or not overlaps(self.pauses, now, now) and self.is_overdue(now)
 
     def situations(self, now):
         """There are none while something else decides the verdict."""
@@ -136,25 +122,22 @@ class JobRecord:
             return []
         previous, last, unrelated = self.latest(now)
         is_rerun = last.time and not last.due
-        applies = {PLAIN_FAILURE: last.plain and last.failed, TOLERATED: last.status and not last.failed,
+        applies = {PLAIN_FAILURE: last.plain and last.failed,
                    REPAIR: is_rerun and previous.failed and not last.status, FAILED_RERUN: is_rerun and last.failed}
         for run in unrelated:
             if last.time and run.failed != last.failed:
-                applies[(FALSE_REPAIR if last.failed else FALSE_FAILURE) + ", by 1.6.0" * run.old] = True
+                applies[FALSE_REPAIR if last.failed else FALSE_FAILURE] = True
         return [situation for situation in applies if applies[situation]]
 
-    def wrong_metrics(self, check, metrics):
+    def wrong_metrics(self, now, metrics):
         """Return the names of those that are wrong."""
-        runs = [run for run in self.ended(check.time) if (run.own or run.old) and not run.renamed]
-        least, most = (collections.Counter(run.failed for run in runs if run.own or counts_old)
-                       for counts_old in (False, True))
-        successes = [Run(0)]  # of which any may be the last one
-        for run in (run for run in runs if not run.failed):
-            successes = [run] if run.own else [*successes, run]
-        right = Metrics(failed=metrics.failed in self.allowed_failed(check),
-                        successes=least[False] <= metrics.successes <= most[False],
-                        failures=least[True] <= metrics.failures <= most[True],
-                        last_success=any(run.end - 1 <= metrics.last_success <= run.recorded_by for run in successes))
+        runs = [run for run in self.ended(now) if run.own and not run.renamed]
+        successes = [run for run in runs if not run.failed]
+        last = successes[-1] if successes else Run(0)
+        right = Metrics(failed=metrics.failed == self.has_failed(now),
+                        successes=metrics.successes == len(successes),
+                        failures=metrics.failures == len(runs) - len(successes),
+                        last_success=last.end - 1 <= metrics.last_success <= last.recorded_by)
         return [name for name, is_right in right._asdict().items() if not is_right]
 
 
@@ -267,11 +250,11 @@ class Oracle:
             yield f"wrong status: {check.status} with the alarms {check.alarms}"
         yield from (f"false alarm: {name}" for name in check.alarms if name not in self.jobs)
         for name, job in self.jobs.items():
-            if (count := check.alarms.count(name)) not in job.allowed_alarm(check):
+            if (count := check.alarms.count(name)) != job.has_alarm(check.time):
                 yield f"{'false' if count else 'missing'} alarm: {name} with {job.situations(check.time)}"
             if name not in check.metrics:
                 yield f"missing metrics: {name}"
-            elif wrong := job.wrong_metrics(check, check.metrics[name]):
+            elif wrong := job.wrong_metrics(check.time, check.metrics[name]):
                 yield f"wrong metrics: {name} has {wrong}"
 
     def alarm_faults(self):
@@ -279,7 +262,7 @@ class Oracle:
         previous = collections.defaultdict(set)
         for check in self.checks:
             faults = set(self.check_faults(check))
-            yield from (f"{fault} at {utc(check.time)}" + ", by the check of 1.6.0" * check.old
+            yield from (f"{fault} at {utc(check.time)}" + ", by the check of the last release" * check.old
                         for fault in sorted(faults - previous[check.old]))
             previous[check.old] = faults
 

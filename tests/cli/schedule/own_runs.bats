@@ -5,7 +5,6 @@
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # lists of options
 load ../common
 load ../crontab
-load ../../interop/released
 
 # What a monitor sees of the job, by name and in a listing.
 monitored() {
@@ -55,35 +54,31 @@ assert_check() { # STATUS
 	assert_equal "$(netflock history --json "$lock" | jq -c 'map(.status)')" '[0,0,3]'
 }
 
-@test "a command of the last release does not end the alarm after a failure, a failed start or a death" {
-	local writer
-	use_release_with_clock
-	for writer in old new; do
-		$R FLUSHALL
-		clock 03:15
-		EXIT=3 $writer fire "$NIGHTLY"
-		old netflock "$lock" true
-		assert_check 1
-		clock 03 03:15
-		$writer try --schedule "$NIGHTLY" "$lock" -- ./missing
-		old netflock "$lock" true
-		assert_check 1
-		$writer hold "$lock" --schedule "$NIGHTLY"
-		kill_holder
-		clock 03 04:15
-		old netflock "$lock" true
-		assert_check 1
-		$writer fire "$NIGHTLY" --rerun
-		old try "$lock" false
-		assert_check 0
-	done
+# Store COMMAND's result in the job's summary, as releases up to 1.6.0 did.
+count_in_summary() { # COMMAND
+	local schedule="netflock:{$lock}:freed:#schedule"
+	assert_equal "$($R RENAME "$schedule" aside)" OK
+	try "$lock" "$1"
+	assert_equal "$($R RENAME aside "$schedule")" OK
 }
 
-@test "the last release keeps the alarm after a command of this one" {
-	use_release_with_clock
-	EXIT=3 old fire "$NIGHTLY"
-	netflock "$lock" true
-	old assert_check 1
+@test "another command that a stored summary counts does not end the alarm after a failure, a failed start or a death" {
+	EXIT=3 fire "$NIGHTLY"
+	count_in_summary true
+	assert_equal "$(job .successes)" 1
+	assert_check 1
+	clock 03 03:15
+	try --schedule "$NIGHTLY" "$lock" -- ./missing
+	count_in_summary true
+	assert_check 1
+	hold "$lock" --schedule "$NIGHTLY"
+	kill_holder
+	clock 03 04:15
+	count_in_summary true
+	assert_check 1
+	fire "$NIGHTLY" --rerun
+	count_in_summary false
+	assert_check 0
 }
 
 @test "a failed job raises no alert once it is dropped, and then counts any command" {

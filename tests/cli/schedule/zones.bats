@@ -119,7 +119,7 @@ setup() {
 		assert_health "$day 12:00" broken
 		old call "0$((day + 1)) 02:15" a $BERLIN broken
 	done
-	"$OLD" status --check
+	run -1 "$OLD" status --check
 	call '06 03:15' b $BERLIN ok
 }
 

@@ -71,7 +71,7 @@ assert_no_failure() {
 	end_survivor
 }
 
-@test "1.6.0 reads and resets a lock that is kept after a failure" {
+@test "the last release reads and resets a lock that is kept after a failure" {
 	use_release
 	leave_detached "$NETFLOCK" --schedule @yearly "$lock"
 	wait_until has_failed

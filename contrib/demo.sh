@@ -78,7 +78,7 @@ start_server() {
 	within "$patience" server_listens || fail 'the server did not start'
 	export NETFLOCK_URL="unix://$dir/s"
 	export NETFLOCK_CONFIG=/dev/null
-	unset REDIS_URL REDISCLI_AUTH NETFLOCK_CHAIN
+	unset REDISCLI_AUTH NETFLOCK_CHAIN
 }
 
 # The job that everybody wants to run: job.sh WHO SECONDS.  What it does goes to the log, with its time.

@@ -26,7 +26,7 @@ rank(const struct options *o, enum options_id id)
 {
 	const struct options_value *v = &o->values[id];
 
-	if (id == OPTION_URL && o->url_variable != NULL)
+	if (id == OPTION_URL && o->url_in_environment)
 		return 1;
 	if (v->file != NULL)
 		return v->file == o->files[0].path ? 2 : 3;

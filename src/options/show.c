@@ -172,9 +172,8 @@ static void
 say_place(struct options_setting *s, const struct options *o,
     const struct options_value *v)
 {
-	if (v == &o->values[OPTION_URL] && o->url_variable != NULL)
-		snprintf(s->from, sizeof(s->from), "environment %s",
-		    o->url_variable);
+	if (v == &o->values[OPTION_URL] && o->url_in_environment)
+		snprintf(s->from, sizeof(s->from), "environment NETFLOCK_URL");
 	else if (v->file != NULL)
 		snprintf(
 		    s->from, sizeof(s->from), "%.250s:%u", v->file, v->line);

@@ -157,7 +157,7 @@ other_flock() {
 		'  -s, --shared ' '  -x, -e, --exclusive .*\(the default\)' '  -u, --unlock ' '  -n, --nb, --nonblock ' \
 		'  -w, --wait, --timeout SECS ' '  -E, --conflict-exit-code N .*\(default: 1\)' '  -o, --close ' '  -F, --no-fork ' \
 		'  -c, --command STRING ' '      --verbose ' '  -h, --help ' '  -V, --version ' \
-		'The server is the first of: .NETFLOCK_URL, .REDIS_URL, url in netflock.conf\.'; do
+		'The server is the first of: .NETFLOCK_URL, url in netflock.conf\.'; do
 		assert_output_line "$line.*"
 	done
 	run sh -c '"$0" --help >/dev/full' "$OURS/flock"

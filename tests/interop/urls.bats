@@ -31,7 +31,7 @@ for url in sys.argv[1:]:
     print((info if isinstance(info, str) else info.decode()).strip())' "$@" | identity
 }
 
-as_netflock() { REDIS_URL=$1 NETFLOCK_URL='' netflock -q "$lock" -- $R CLIENT LIST TYPE normal | grep -m 1 ' name=netflock' | identity; }
+as_netflock() { NETFLOCK_URL=$1 netflock -q "$lock" -- $R CLIENT LIST TYPE normal | grep -m 1 ' name=netflock' | identity; }
 
 agree() {
 	local urls=("$@") expected i

@@ -12,7 +12,7 @@ from pathlib import Path
 ADVICE = re.compile(r"""
     netflock\ (run|status|reset|acquire|renew|release|held|doctor|history|help|NAME|--|%s)
   | \b(redis-cli\ ACL|CONFIG\ (SET|REWRITE)|chmod|chown|sudo\ before|raise\ ulimit|setsid\ -|man\ (%s|netflock))
-  | did\ you\ mean | string:\ write | --ttl\ (%s\ would|that\ works) | same\ --ttl
+  | did\ you\ mean | string:\ write | --ttl\ (%s\ would|that\ works) | same\ --ttl | set\ NETFLOCK_URL=
   | \b(use|add|give|put|raise|write|NAME\ and|job\ with)\ --?[a-z\ ]
   | [(;]\ ?--[a-z-]+\ (can\ name|ends|frees|limits|lists|names|sets|shows|starts)\b
 """, re.X)

@@ -54,10 +54,9 @@ refused() {
 	assert_said lock-not-run trouble=@not-inherited setting="$1" file="$conf" cause=@url-differs source="$2"
 }
 
-@test "the file's url keeps its login in NETFLOCK_URL, REDIS_URL and --url" {
+@test "the file's url keeps its login in NETFLOCK_URL and --url" {
 	configure "$SERVER_TCP" "${login[@]}"
 	runs_as app
-	NETFLOCK_URL='' REDIS_URL=$SERVER_TCP runs_as app
 	runs_as app --url "$SERVER_TCP/1"
 	shows password-file "$pw $conf:3"
 }

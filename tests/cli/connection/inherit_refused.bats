@@ -52,14 +52,13 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 @test "the URL works silently, wherever it and the refused login come from" {
 	runs
 	runs --url "$SERVER_TCP/1"
-	NETFLOCK_URL='' REDIS_URL=$SERVER_TCP runs
 	for url in "redis://app:stale@$address" "redis://:stale@$address" "redis://gone@$address" "$SERVER_TCP?password=x"; do
 		configure "$url"
 		runs
 	done
 	configure "$SERVER_TCP" "password-file = $PWD/pw"
 	runs
-	assert_equal "$(netflock history --json "$lock" | jq length)" 7 'runs in database 0'
+	assert_equal "$(netflock history --json "$lock" | jq length)" 6 'runs in database 0'
 }
 
 @test "the url of the user's file works if the login of the system's file is refused" {

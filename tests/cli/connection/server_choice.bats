@@ -71,24 +71,16 @@ all_refuse() {
 	NETFLOCK_URL=redis://:6379 all_refuse url-no-host source='$NETFLOCK_URL'
 }
 
-@test "if REDIS_URL and the file name different servers, every form that needs a server is refused" {
+@test "with REDIS_URL alone, every form that needs a server is refused" {
 	needs_namespaces
-	echo "url = $server" >conf
-	export REDIS_URL="$server?db=1&password=secret"
-	all_refuse url-conflict place=conf:1
-	try doctor --show-config
-	assert_status 0
-	assert_output_line 'url .* environment REDIS_URL \(conf:1 names another server\)'
+	REDIS_URL="$server?password=secret" all_refuse only-redis-url file=conf
 }
 
-@test "REDIS_URL is no obstacle if it names the file's server, or if the choice is explicit" {
-	echo "url = $server" >conf
-	REDIS_URL="$server?db=0" try job true
-	assert_silent
-	REDIS_URL="$server?db=1" NETFLOCK_URL=$server try job true
-	assert_silent
-	REDIS_URL="$server?db=1" try --url "$server" job true
-	assert_silent
+@test "the assignment that the message shows for REDIS_URL works" {
+	export REDIS_URL=$server
+	try job true
+	[[ $stderr =~ set\ ([^ ]*)\ if ]] || fail "$stderr"
+	assert_equal "$(sh -c "${BASH_REMATCH[1]} ./netflock job echo ran")" ran
 }
 
 @test "the forms that need no server work without a URL" {

@@ -236,13 +236,11 @@ order_is_whole() { [ "$(grep -c '' "$BATS_TEST_TMPDIR/order" 2>/dev/null)" = 4 ]
 	assert_output ran
 }
 
-@test "the URL may come from NETFLOCK_URL, REDIS_URL and --url" {
+@test "the URL may come from NETFLOCK_URL and --url" {
 	local url=$NETFLOCK_URL
 	try "${CA[@]}" "$lock" -- echo ran
 	assert_output ran
 	unset NETFLOCK_URL
-	REDIS_URL=$url try "${CA[@]}" "$lock" -- echo ran
-	assert_output ran
 	try "${CA[@]}" --url "$url" "$lock" -- echo ran
 	assert_output ran
 }

@@ -258,11 +258,10 @@ confirmed() { run in_place python3 -S "$TESTS/tools/pty.py" 'expect:y/N' 'send:y
 	provoke 'wait for itself' nightly "$NETFLOCK" nightly true
 }
 
-@test "another program's REDIS_URL is refused until NETFLOCK_URL is set" {
-	export REDIS_URL=other://$SERVER_DIR/s
-	run --separate-stderr env -u NETFLOCK_URL "$NETFLOCK" nightly true 3>&- 4>&-
+@test "a variable in NETFLOCK_URL is refused until it is expanded" {
+	run --separate-stderr env NETFLOCK_URL='$REDIS_URL' "$NETFLOCK" nightly true 3>&- 4>&-
 	assert_entry 'bad URL'
-	assert_stderr_matches REDIS_URL
+	assert_stderr_matches NETFLOCK_URL
 	cured nightly true
 }
 

@@ -807,10 +807,6 @@ a_bad_url_is_a_matter_of_configuration(void **state)
 	assert_int_equal(PARSE("--url", "nonsense", "n", "c"), 78);
 	assert_int_equal(strncmp(printed(), "netflock: --url: ", 17), 0);
 	assert_null(strstr(printed(), "Try"));
-	unsetenv("NETFLOCK_URL");
-	setenv("REDIS_URL", "http://x", 1);
-	assert_int_equal(PARSE("n", "c"), 78);
-	assert_int_equal(strncmp(printed(), "netflock: $REDIS_URL: ", 22), 0);
 	setenv("NETFLOCK_URL", "redis://u:sesame@h:port", 1);
 	assert_int_equal(PARSE("n", "c"), 78);
 	assert_int_equal(

@@ -178,7 +178,7 @@ describe_page(struct text *out)
 	"--sentinel-password-file --cacert --cert --key --sni --insecure "   \
 	"--protocol --connect-timeout --io-timeout --prefix " SHOWN_MESSAGES \
 	    SERVER
-#define SERVER " | DUR The netflock.conf. | "
+#define SERVER " | DUR The There | "
 #define FAILURES "64 69 70 71 77 78 | "
 #define RUN_HEAD "Usage: or: or: or: or: | Run The With With | "
 #define RUN_EXIT "Exit 64 69 70 71 75 76 77 78 124 126 127 | "
@@ -292,7 +292,7 @@ TEST(an_option_is_explained_once_for_each_meaning)
 		    .result = "In "
 			      "run|status|reset|reset-all|acquire|renew|"
 			      "release|held|doctor|history: -u | The "
-			      "netflock.conf. | man netflock.conf" },
+			      "There | man netflock.conf" },
 	};
 
 	CHECK_CALLS(calls, describe_page);
@@ -423,7 +423,7 @@ static const struct {
 	{ .line = "help",
 	    .text = "\nDUR is a duration: 500ms, 30s, 5m, 1h30m, 2d, 1w, or a "
 		    "number of seconds.\nThe server is the first of: --url, "
-		    "$NETFLOCK_URL, $REDIS_URL, url in\nnetflock.conf.  "
+		    "$NETFLOCK_URL, url in netflock.conf.\n"
 		    "There is no default.\n" },
 	{ .line = "help held",
 	    .text = "Usage: netflock held [OPTION]... NAME TOKEN\n" },

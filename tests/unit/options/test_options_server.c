@@ -34,9 +34,10 @@
 #define LOGIN "user = app\npassword-file = ~/pw"
 #define CLIENT "cert = ~/pw\nkey = ~/pw2"
 #define OWN_FILE "; remove it, or give this job a file of its own (--config)"
-#define CONFLICTS                                                   \
-	"$REDIS_URL and url in conf:1 name different servers: set " \
-	"NETFLOCK_URL to the one that keeps the locks, or unset REDIS_URL"
+#define ONLY_REDIS_URL                                                    \
+	"no server is named, and netflock does not read REDIS_URL: set "  \
+	"NETFLOCK_URL=\"$REDIS_URL\" if all hosts share that server, or " \
+	"add 'url = redis://HOST' to /etc/netflock.conf"
 
 static void
 add_string(struct text *out, const char *name, const char *value)
@@ -135,40 +136,15 @@ TEST(a_call_is_refused_unless_it_names_the_host_of_its_server)
 		    .said = "--fallback" NO_HOST NOT_RUN },
 		{ .line = "NETFLOCK_URL=redis://127.0.0.1 a c",
 		    .result = "[127.0.0.1:6379]" },
-		{ .line = "NETFLOCK_URL= REDIS_URL=redis://localhost a c",
-		    .result = "[localhost:6379]" },
+		{ .line = "NETFLOCK_URL= REDIS_URL=redis://:x@b -q a c",
+		    .status = 78,
+		    .said = ONLY_REDIS_URL NOT_RUN },
+		{ .config = "url = redis://a",
+		    .line = "NETFLOCK_URL= REDIS_URL=redis://:x@b a c",
+		    .result = "[a:6379]" },
 	};
 
 	CHECK_CALLS(calls, describe_access);
-}
-
-TEST(redis_url_must_name_the_servers_of_the_file_unless_the_choice_is_explicit)
-{
-	static const struct call calls[] = {
-		{ .config = "url = redis://u:x@a",
-		    .line = "REDIS_URL=redis://y@b -q a c",
-		    .status = 78,
-		    .said = CONFLICTS NOT_RUN },
-		{ .config = "url = redis://a",
-		    .line = "REDIS_URL=redis://a/1 doctor",
-		    .status = 78,
-		    .said = CONFLICTS },
-		{ .config = "url = /a /b /c",
-		    .line = "REDIS_URL=/a status",
-		    .status = 78,
-		    .said = CONFLICTS },
-		{ .config = "url = /a /b /c",
-		    .line = "'REDIS_URL=/a /b /d' status",
-		    .status = 78,
-		    .said = CONFLICTS },
-		{ .config = "url = /a /b /c",
-		    .line = "'REDIS_URL=/c /a /b' status" },
-		{ .config = "url = /a",
-		    .line = "REDIS_URL=/b NETFLOCK_URL=/c status" },
-		{ .config = "url = /a", .line = "REDIS_URL=/b -u /c status" },
-	};
-
-	CHECK_CALLS(calls, NULL);
 }
 
 static const struct call sources[] = {
@@ -251,7 +227,7 @@ static const struct call timeouts[] = {
 	{ .line = "-u " TIMEOUTS " --connect-timeout=1 a c",
 	    .result = OURS "connect=1000! io=4000 request=4000" },
 	{ .config = "io-timeout = 1\nconnect-timeout = 1",
-	    .line = "REDIS_URL=" TIMEOUTS " NETFLOCK_URL= a c",
+	    .line = "NETFLOCK_URL=" TIMEOUTS " a c",
 	    .result = OURS "connect=7000! io=4000 request=4000" },
 	{ .line = "NETFLOCK_URL=" TIMEOUTS " --io-timeout=1 a c",
 	    .result = OURS "connect=7000! io=1000 request=1000" },
@@ -736,8 +712,7 @@ static const struct call settings[] = {
 		      "with the url of that file\n" },
 	{ .config = "url = /a",
 	    .line = "REDIS_URL=/b doctor --show-config",
-	    .result =
-		"url=/b <environment REDIS_URL>conf:1 names another server\n" },
+	    .result = "url=/a <conf:1>\n" },
 	{ .config = "password-file = ~/pw",
 	    .line = "NETFLOCK_URL= doctor --show-config",
 	    .result = "password-file=~/pw <conf:1>\npassword=*** <~/pw>\n" },

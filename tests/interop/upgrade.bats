@@ -1,0 +1,55 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=docs,releases plain-only
+# Each row of the newest upgrade table in CHANGES.md, in its order, on a job that the last release has run.
+# shellcheck disable=SC2154,SC2016,SC2030,SC2031
+load ../cli/common
+load released
+
+setup() {
+	common_setup
+	use_release
+	cd "$BATS_TEST_TMPDIR" || return
+	export lock PATH=$PWD/bin:$PATH
+	mkdir bin
+	# "netflock" is the program that "old" or "new" has chosen.
+	printf '#!/bin/sh\nexec "$NETFLOCK" "$@"\n' >bin/netflock
+	chmod +x bin/netflock
+}
+
+# The job is the script FILES.
+write_job() { printf '%s\n' "$@" >FILES; }
+# assert_results OLD NEW: the job's status and its last line of output, with each program.
+assert_results() {
+	local side
+	for side in old new; do
+		$side run sh FILES 3>&- 4>&-
+		assert_matches "$status ${output##*$'\n'}" "^$1" "$side: $(<FILES)"$'\n'"$output"$'\nresult'
+		shift
+	done
+}
+assert_in_table() {
+	grep -m 1 -A 999 '^| Who is affected' "$HERE/CHANGES.md" | sed '/^$/,$d' >table
+	grep -qF "\`$1\`" table || fail "the table in CHANGES.md lacks '$1'"
+}
+# finds COMMAND TEXT: the table has this command, which prints TEXT with the release.
+finds() {
+	assert_in_table "$1"
+	assert_matches "$(old sh -c "${1/NAME/$lock}" 2>&1)" "$2" "$1"
+}
+# assert_step EDIT RESULT: after this edit, the job has the same result with both programs.
+assert_step() {
+	sed -i "$1" FILES
+	assert_results "$2" "$2"
+}
+
+@test "a call that takes its server from REDIS_URL gets NETFLOCK_URL" {
+	local step='NETFLOCK_URL="$REDIS_URL"'
+	export REDIS_URL=$NETFLOCK_URL
+	unset NETFLOCK_URL
+	write_job 'netflock $lock echo ran'
+	assert_results '0 ran' '78 .*REDIS_URL'
+	finds 'netflock doctor --show-config' 'url .* environment REDIS_URL'
+	assert_in_table "$step"
+	assert_step "s/^/$step /" '0 ran'
+}

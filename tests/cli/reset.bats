@@ -41,7 +41,7 @@ TOLD_MS=100
 	try reset "$lock"
 	assert_status 0
 	assert_equal "$stderr" ""
-	assert_answered_only taken holder~"$(me) pid $HOLDER \(sh\)" when=@free-when-ended what=command 'time~(2[0-9]|30)s'
+	assert_answered_only taken holder~"$(me) pid $HOLDER \(sh\)" when=@free-when-ended what=command 'time~(2[0-9]|3[0-2])s'
 	finish "$HOLDER"
 	assert_status 76
 	stderr=$(holder_stderr)
@@ -173,7 +173,7 @@ lease_ends_after() { [ "$(lease_end)" -gt "$1" ]; }
 	wait_for_file "$BATS_TEST_TMPDIR/up"
 	try reset --now "$lock"
 	assert_status 0
-	assert_answered_only taken when=@free-though what=command 'time~5[0-9]s|60s|1m'
+	assert_answered_only taken when=@free-though what=command 'time~5[0-9]s|60s|1m([1-5]s)?'
 	try run -n "$lock" true
 	assert_status 0
 	finish "$old"
@@ -350,7 +350,7 @@ reset_goes_on() {
 	background bash -c '"$NETFLOCK" acquire --pid $$ "$0" >"$1"; while :; do sleep 0.1; done' "$lock" "$BATS_TEST_TMPDIR/token"
 	wait_until test -s "$BATS_TEST_TMPDIR/token"
 	try reset "$lock"
-	assert_answered_only taken when=@free-when-ended what=script 'time~(2[0-9]|30)s'
+	assert_answered_only taken when=@free-when-ended what=script 'time~(2[0-9]|3[0-2])s'
 	finish
 	assert_status 143
 	wait_until assert_free

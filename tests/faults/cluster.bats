@@ -186,14 +186,20 @@ assert_sound_jobs_ran() {
 }
 
 @test "the default lease covers a failover of the cluster, also if the URL names only the node that has the lock" {
-	local url
+	local url left
 	lock=$(lock_of b)
 	on b CONFIG SET cluster-node-timeout 15000 >/dev/null
 	for url in "$NETFLOCK_URL" "redis://$(address a)" "redis://$(address b)"; do
 		netflock -u "$url" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'
 	done >"$BATS_TEST_TMPDIR/leases"
+	hold "$lock" -u "redis://$(address b)" --ttl 12s
+	try status --json "$lock"
+	left=$(jq '.. | .lease_ms? // empty' <<<"$output")
+	release_holder
 	on b CONFIG SET cluster-node-timeout "$(on a CONFIG GET cluster-node-timeout | tail -1)" >/dev/null
 	assert_equal "$(xargs <"$BATS_TEST_TMPDIR/leases")" "41000 41000 41000"
+	# Even with a ttl of its own, the lease has 1.5 node timeouts more on the server.
+	assert_between "$left" $((13000 + 22500 - 3000 - $(stretch 2000))) $((13000 + 22500))
 }
 
 @test "a URL that names a replica is good for run, and so for doctor" {

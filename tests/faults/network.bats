@@ -15,8 +15,7 @@ setup_file() {
 	side_up in_right 10.9.0.9/24
 	# Names are the client's own affair, too.
 	cp /etc/hosts "$BATS_FILE_TMPDIR/hosts"
-	echo "nameserver 10.9.0.1" >"$BATS_FILE_TMPDIR/resolv.conf"
-	printf 'hosts: files dns\n' >"$BATS_FILE_TMPDIR/nsswitch.conf"
+	ask_for_names files dns
 	local file
 	for file in hosts resolv.conf nsswitch.conf; do
 		[ -e "/etc/$file" ] || : >"/etc/$file"
@@ -36,6 +35,7 @@ setup() {
 	BEATS=$BATS_TEST_TMPDIR/beats
 	network_whole
 	printf '10.9.0.1 db\n' >"$BATS_FILE_TMPDIR/hosts"
+	ask_for_names files dns
 }
 teardown() {
 	[ -z "$WHY_NOT" ] || return 0
@@ -44,6 +44,7 @@ teardown() {
 	$R CLIENT KILL TYPE normal SKIPME yes >/dev/null
 	$R CLIENT KILL TYPE pubsub >/dev/null
 	second_end
+	$R CONFIG SET bind 0.0.0.0 >/dev/null
 	common_teardown
 }
 
@@ -52,6 +53,19 @@ lose_replies() { filter 'in tcp sport 6379 tcp flags & psh == psh drop'; }
 
 # Questions for names are sent, and nobody answers (a packet that the filter drops on the way out is an error to its sender).
 silent_names() { filter 'in udp sport 53 drop' 'in ip protocol icmp drop' "$@"; }
+
+# A silent name server costs each lookup 6 s, which is more than the default connect timeout.
+ask_for_names() {
+	printf '%s\n' 'nameserver 10.9.0.1' 'options timeout:6 attempts:1' >"$BATS_FILE_TMPDIR/resolv.conf"
+	echo "hosts: $*" >"$BATS_FILE_TMPDIR/nsswitch.conf"
+}
+slow_names() {
+	ask_for_names dns files
+	silent_names "$@"
+}
+
+has_come() { [ "$(now)" -ge "$1" ]; }
+let_pass() { wait_until has_come $(($(now) + $1)); }
 
 renewing() { $R PUBSUB CHANNELS "netflock:{$lock}:*" | grep -q .; }
 # A holder with a job that beats, TERM or not, and says what it says in $ERR.
@@ -103,6 +117,38 @@ fails() {
 @test "the name server does not answer: 69 within the connect timeout, and the name" {
 	silent_names
 	fails 700 unreachable "server~'db\.example.*" -- --connect-timeout 700ms -u redis://db.example
+}
+
+@test "a lookup takes longer than the default connect timeout: every form works, and silently" {
+	local call pids=() pid
+	cd "$BATS_TEST_TMPDIR"
+	slow_names
+	echo '* * * * * touch ran' >crontab
+	for call in "$lock-1 true" "-n $lock-2 true" "-w 30 $lock-3 true" "--if-unreachable wait $lock-4 true" "-n 9" \
+		"--schedule @yearly $lock-5 true" "--crontab crontab $lock-6" "--protocol redis-py $lock-7 true" "status" "doctor"; do
+		NETFLOCK_URL=redis://db background sh -c "exec 9>file; '$NETFLOCK' $call"
+		pids+=("$PID")
+	done
+	NETFLOCK_URL=redis://db try "$lock" -- ./missing
+	assert_status 127
+	for pid in "${pids[@]}"; do
+		finish "$pid"
+		assert_status 0
+	done
+	assert_equal "$(cat background.*.err)" ""
+	[ -e ran ]
+	try history "$lock"
+	assert_output_matches 127
+}
+
+@test "a lookup takes longer than -w: 69 at that moment" {
+	slow_names
+	fails 5300 unreachable "server~'db:6379': name not resolved.*" -- -w 5300ms -u redis://db
+}
+
+@test "the name server does not answer, and no timeout is set: 69 soon after the resolver has given up" {
+	silent_names
+	fails 11000 unreachable "server~'db\.example.*" -- -u redis://db.example
 }
 
 @test "there is no name server: 69, and the name" {
@@ -255,6 +301,78 @@ fails() {
 	network_whole
 }
 
+@test "lookups take longer than the lease, and the connection is cut: the holder reconnects to the old address" {
+	hold "$lock" -u redis://db $TERMS
+	wait_until renewing
+	slow_names
+	$R CLIENT KILL TYPE normal >/dev/null
+	let_pass $((2 * TTL))
+	release_holder
+	assert_status 0
+	assert_equal "$(holder_stderr)" ""
+}
+
+# The file's server keeps 10.9.0.1, and a replica of it gets 10.9.0.2.
+replica_beside() {
+	local SERVER_IN=$IN_LEFT
+	$R CONFIG SET bind 10.9.0.1 >/dev/null
+	second_server --replicaof 10.9.0.1 6379 --bind 10.9.0.2 --port 6379 --protected-mode no --repl-diskless-sync-delay 0
+	wait_until second_follows
+}
+name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
+
+@test "the name moves to a copy, and the old server stays a master: holders and waiters follow before a lease is over" {
+	local native key
+	replica_beside
+	hold "$lock" -u redis://db $TERMS --protocol redis-py
+	key=$HOLDER
+	hold "$lock" -u redis://db $TERMS
+	native=$HOLDER
+	background "$NETFLOCK" -u redis://db $TERMS "$lock" -- true
+	wait_for_waiters 1
+	$RS REPLICAOF NO ONE >/dev/null
+	name_leads_to 10.9.0.2
+	wait_until second_is_listened_to 2
+	let_pass $((2 * TTL))
+	try -u redis://db -n "$lock" -- true
+	assert_status 75
+	try -u redis://db -n --protocol redis-py "$lock" -- true
+	assert_status 75
+	for HOLDER in "$key" "$native"; do
+		release_holder
+		assert_status 0
+		assert_equal "$(holder_stderr)" ""
+	done
+	finish "$PID"
+	assert_status 0
+}
+
+@test "the name moves to another master, where no subscription can follow: a portalocker holder is stopped" {
+	replica_beside
+	hold "$lock" -u redis://db $TERMS --protocol portalocker
+	$RS REPLICAOF NO ONE >/dev/null
+	name_leads_to 10.9.0.2
+	finish "$HOLDER"
+	assert_status 76
+}
+
+@test "the name leads to a replica, to a closed port, to a silent address or nowhere: the holder keeps its connection" {
+	local address before
+	replica_beside
+	filter 'out ip daddr 10.9.0.77 drop'
+	hold "$lock" -u redis://db $TERMS
+	wait_until renewing
+	before=$($R CLIENT LIST | grep name=netflock- | cut -d ' ' -f 1 | sort)
+	for address in 10.9.0.2 10.9.0.9 10.9.0.77 ''; do
+		name_leads_to "$address"
+		let_pass $((TTL / 2))
+	done
+	assert_equal "$($R CLIENT LIST | grep name=netflock- | cut -d ' ' -f 1 | sort)" "$before"
+	release_holder
+	assert_status 0
+	assert_equal "$(holder_stderr)" ""
+}
+
 @test "a partition when the command ends: its status, one warning, and the lock runs out" {
 	hold "$lock" $TERMS
 	wait_until renewing
@@ -269,11 +387,7 @@ fails() {
 # ---------------------------------------------------------------------------------------------------------- waiting
 
 @test "the name leads to another server, a promoted replica, and the old one lives on: who waits listens there, too" {
-	local SERVER_IN=$IN_LEFT
-	printf '10.9.0.1 db\n' >"$BATS_FILE_TMPDIR/hosts"
-	$R CONFIG SET bind 10.9.0.1 >/dev/null
-	second_server --replicaof 10.9.0.1 6379 --bind 10.9.0.2 --port 6379 --protected-mode no
-	wait_until second_follows
+	replica_beside
 	terms 6000 200
 	hold "$lock" -u redis://db $TERMS
 	background "$NETFLOCK" -u redis://db "$lock" -- true
@@ -288,15 +402,10 @@ fails() {
 	finish
 	assert_status 0
 	$R REPLICAOF NO ONE >/dev/null
-	$R CONFIG SET bind 0.0.0.0 >/dev/null
-	second_end
 }
 
 @test "the name leads to a promoted replica, and the old master hangs: the holder and the waiter follow the name" {
-	local SERVER_IN=$IN_LEFT
-	$R CONFIG SET bind 10.9.0.1 >/dev/null
-	second_server --replicaof 10.9.0.1 6379 --bind 10.9.0.2 --port 6379 --protected-mode no --repl-diskless-sync-delay 0
-	wait_until second_follows
+	replica_beside
 	terms 4000 200 200
 	hold "$lock" -u redis://db $TERMS
 	background "$NETFLOCK" -u redis://db $TERMS "$lock" -- true
@@ -310,7 +419,6 @@ fails() {
 	assert_status 0
 	finish
 	assert_status 0
-	$R CONFIG SET bind 0.0.0.0 >/dev/null
 }
 
 @test "the name changes only after a waiter has failed to subscribe at the hung server: it follows the name" {
@@ -327,7 +435,6 @@ fails() {
 	server_cont
 	finish
 	assert_status 0
-	$R CONFIG SET bind 0.0.0.0 >/dev/null
 }
 
 @test "connections that only the client still has, while it waits: it finds out by asking, and gets its turn" {

@@ -50,35 +50,30 @@ begin_on_both_sides() {
 	done
 }
 queued() { waiting_at a "$1"; }
-# With options of overlap.py.
 first_was_stopped_in_time() {
 	finish "$FIRST"
 	assert_status 76
-	run python3 "$TESTS/tools/overlap.py" "$@" "$BEATS"
+	run python3 "$TESTS/tools/overlap.py" "$BEATS"
 	assert_status 0
 }
 
-@test "Sentinels, and --wait-replicas: who has the lock at a master that is alone loses it before the next one begins" {
-	left
-	with_replicas right
-	begin_on_both_sides queued --wait-replicas 1
-	partition
-	waiters_are_done
-	first_was_stopped_in_time
-}
-
-# bats test_tags=long
-@test "Sentinels alone: a master that was cut off still answers who is there: two run until it hears that it is none any more, then 76" {
+@test "Sentinels: a holder at a master that is alone is stopped before the next one begins" {
 	left
 	with_replicas right
 	begin_on_both_sides queued
 	partition
 	waiters_are_done
-	process_gone "$FIRST" && fail "it was stopped: $(cat "$BATS_TEST_TMPDIR/background.1.err")"
-	network_whole
-	finish "$FIRST"
+	first_was_stopped_in_time
+}
+
+@test "a portalocker holder at a master that is alone is stopped" {
+	left
+	with_replicas right
+	background "$ON_LEFT" $TERMS --protocol portalocker "$lock" -- "$TOOLS/beat" "$BEATS"
+	wait_for_file "$BEATS"
+	partition
+	finish
 	assert_status 76
-	assert_equal "$(times_said "$BATS_TEST_TMPDIR/background.1.err" lost)" 1 "times said"
 }
 
 # bats test_tags=long
@@ -109,7 +104,7 @@ only_a_on_the_left() { if [ "$1" = a ]; then left; else right; fi; }
 	begin_on_both_sides queued
 	partition
 	waiters_are_done
-	first_was_stopped_in_time --bound $((2 * NODE_TIMEOUT + $(stall_ms)))
+	first_was_stopped_in_time
 }
 
 # redis-cli takes the masters from different hosts.

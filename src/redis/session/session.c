@@ -240,6 +240,13 @@ session_check_name_at(const struct session *s)
 						    : DEADLINE_NEVER;
 }
 
+static bool
+has_moved(struct session *s)
+{
+	return deadline_now() >= session_check_name_at(s) &&
+	       s->settings.has_moved(s);
+}
+
 bool
 session_check(struct session *s)
 {
@@ -250,10 +257,8 @@ session_check(struct session *s)
 		return session_is_open(s);
 	if (!session_is_open(s))
 		session_close(s);
-	else if (s->unread ||
-	    transport_recv(&s->transport, &byte, 1, &n, NULL) != RESULT_PENDING ||
-	    (deadline_now() >= session_check_name_at(s) &&
-		s->settings.has_moved(s)))
+	else if (s->unread || transport_recv(&s->transport, &byte, 1, &n,
+				  NULL) != RESULT_PENDING || has_moved(s))
 		(void)session_drop(s, RESULT_BROKEN);
 	return s->state == SESSION_READY;
 }

@@ -268,7 +268,8 @@ bool session_answered(const struct session *s);
 struct url_login session_effective_login(const struct session *s);
 /*
  * An idle session that became readable: closes it if the server did (EOF or
- * unsolicited bytes), or if its name has moved.  Returns whether it is still open.
+ * unsolicited bytes), or if its name has moved.  Returns whether it is still
+ * open.
  */
 bool session_check(struct session *s);
 /* When it must be called for the name's sake; session_watch() includes this. */

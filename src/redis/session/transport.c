@@ -128,8 +128,8 @@ open_addresses(struct transport *t, int *error)
 }
 
 /*
- * Have addresses to try.  Old ones are good enough if the name cannot be resolved
- * now, or not promptly.
+ * Have addresses to try.  Old ones are good enough if the name cannot be
+ * resolved now, or not promptly.
  */
 static enum result
 find_addresses(struct transport *t, const char **why)

@@ -48,10 +48,10 @@ struct transport {
 };
 
 /*
- * Connect to the server of LOCATOR, or go on with it, until DEADLINE: every address in turn,
- * each with its share of the time left, so that a dead first address does not
- * eat it all.  To wait for the addresses (addresses.h) and to agree on TLS are
- * part of it.
+ * Connect to the server of LOCATOR, or go on with it, until DEADLINE: every
+ * address in turn, each with its share of the time left, so that a dead first
+ * address does not eat it all.  To wait for the addresses (addresses.h) and to
+ * agree on TLS are part of it.
  *
  * RESULT_BROKEN: it did not work ("cannot connect to 'db1:6379': connection
  * refused").  RESULT_REFUSED: to try again would not help: the server is not to

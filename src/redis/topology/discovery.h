@@ -8,7 +8,8 @@
  *
  * Among Sentinels only the latest configuration counts, and a search waits while
  * any of them promotes a replica.  If none answers, the master that was found
- * before stays, without votes (locator_witnesses()).  Their connections are kept for the next search.
+ * before stays, without votes (locator_witnesses()).  Their connections are
+ * kept for the next search.
  *
  * Steps of use: settings.finder = &discovery, for sessions (session.h).
  */

@@ -235,6 +235,7 @@ set_up(const struct scene *s)
 	text_empty(&trace);
 	want.rerun = s->rerun;
 	want.default_ttl = s->default_ttl;
+	want.renewed = s->default_ttl || s->failover_ms > 0;
 	open_lock();
 	lock->interrupt_fd = INTERRUPT_FD;
 	fake.interrupt_at =
@@ -539,7 +540,7 @@ SCENES(a_lock_is_accepted_only_with_time_to_run_a_command, acquire,
 	.steps = { LAST(OK) },
 	.failover_ms = 35000,
 	.result = RESULT_OK,
-	.trace = "try@0+5000" },
+	.trace = "try@0+5000 estimate@0" },
     { .name = "the default covers the failover",
 	.steps = { LAST(OK) },
 	.default_ttl = true,

@@ -243,13 +243,13 @@ TEST(a_vote_needs_an_uptime_above_the_ttl_and_each_attempt_has_a_new_token)
 	assert_true(
 	    fake.sessions[2].settings.no_redirects && lock->fence == -1);
 	assert_string_equal(fake_number_tokens(fake_last("key")->text),
-	    "key_acquire(job) #1 30000 1 31");
-	lock->want.terms.ttl += DEADLINE_MS;
+	    "key_acquire(job) #1 32500 1 34");
+	lock->want.terms.ttl += 463 * DEADLINE_MS;
 	vote("key_acquire", "yyn");
 	assert_run(LOCK_TRY, RESULT_OK);
-	assert_sent("key_acquire(job) #2 30001 1 32; key_acquire(job) #2 30001 "
-		    "1 32; key_acquire(job) #2 30001 1 32; key_acquire(job) #2 "
-		    "30001 1 ''");
+	assert_sent("key_acquire(job) #2 33001 1 35; key_acquire(job) #2 33001 "
+		    "1 35; key_acquire(job) #2 33001 1 35; key_acquire(job) #2 "
+		    "33001 1 ''");
 	assert_int_equal(fake_last("key")->request.deadline, AT(IO_MS));
 	assert_false(fake_last("key")->request.acquires);
 
@@ -258,7 +258,7 @@ TEST(a_vote_needs_an_uptime_above_the_ttl_and_each_attempt_has_a_new_token)
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_BUSY);
 	assert_string_equal(fake_last("key_acquire")->text,
-	    "key_acquire(job) web1 30000 '' 31");
+	    "key_acquire(job) web1 32500 '' 34");
 }
 
 TEST(a_split_vote_is_retried_after_a_pause_while_there_is_time)
@@ -503,7 +503,7 @@ TEST(a_server_that_has_not_granted_the_lock_is_asked_for_one_timeout)
 	vote("key_acquire", "yyy");
 	assert_run(LOCK_RENEW, RESULT_OK);
 	assert_string_equal(
-	    fake_last("key")->text, "key_acquire(job) web1 30000 1 ''");
+	    fake_last("key")->text, "key_acquire(job) web1 32500 1 ''");
 	(void)fake_commands();
 	assert_run(LOCK_RENEW, RESULT_OK);
 	assert_commands("key_renew:123");

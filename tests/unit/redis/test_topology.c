@@ -379,6 +379,58 @@ static const struct step sentinels[] = {
 };
 TABLE_TEST(the_sentinels_of_the_latest_epoch_elect_the_master, sentinels)
 
+#define LISTS(number, replicas) \
+	REPORTS(number, VIEW("7101", "1", "num-slaves " replicas))
+#define GRANT                                    \
+	.settings.replicas_ms = 300, .at = 7101, \
+	.request = { SCRIPT, .lasting = true }
+#define HELD { .to = "EVALSHA", .reply = "[held]" }
+#define REPLICATED(count) { .to = "WAIT", .reply = ":" count }
+#define GRANTED "<7101>, HELLO 2, " BY_SHA
+#define CUT_OFF(votes, replicas)                                         \
+	.result = RESULT_RETRY, .reply = "held",                         \
+	.failure = "'" OLD "' may be cut off: only " votes " Sentinels " \
+		   "confirm it, and " replicas
+
+static const struct step minorities[] = {
+	{ THROUGH(THREE), GRANT, .rules = { DOWN(7001), LISTS(0, "2"), HELD },
+	    .reply = "held", .requests = GRANTED },
+	{ THROUGH(TWO), GRANT, .rules = { DOWN(7001), LISTS(0, "2"), HELD },
+	    .reply = "held", .requests = GRANTED },
+	{ THROUGH(THREE), GRANT,
+	    .rules = { DOWN(7001), DOWN(7002), LISTS(0, "2"), HELD,
+		REPLICATED("2") },
+	    .reply = "held", .requests = GRANTED ", WAIT 2 300" },
+	{ THROUGH(THREE), GRANT,
+	    .rules = { DOWN(7001), DOWN(7002), LISTS(0, "2"), HELD,
+		REPLICATED("1") },
+	    CUT_OFF("1 of 3", "only 1 of 2 replicas") },
+	{ THROUGH(THREE), GRANT, .settings.replicas = 1,
+	    .rules = { DOWN(7001), DOWN(7002), LISTS(0, "2"), HELD,
+		REPLICATED("1") },
+	    CUT_OFF("1 of 3", "only 1 of 2 replicas") },
+	/* Nobody could be promoted. */
+	{ THROUGH(THREE), GRANT,
+	    .rules = { DOWN(7001), DOWN(7002), LISTS(0, "0"), HELD },
+	    .reply = "held", .requests = GRANTED },
+	{ THROUGH(THREE), GRANT,
+	    .rules = { DOWN(7001), DOWN(7002), ALL_NAME_OLD, HELD },
+	    CUT_OFF("1 of 3",
+		"its replicas are unknown (allow +sentinel|master)") },
+	{ THROUGH(THREE), GRANT,
+	    .rules = { DOWN(7001), DOWN(7002), LISTS(0, "2"),
+		{ .to = "EVALSHA", .reply = "[busy]" } },
+	    .reply = "busy", .requests = GRANTED },
+	/* All of them fall silent during the request. */
+	{ THROUGH(FIRST), GRANT,
+	    .rules = { { .to = ASK_MASTER,
+			   .reply = VIEW("7101", "1", "num-slaves 1"),
+			   .once = true },
+		{ .to = "SENTINEL", .closes = true }, HELD, REPLICATED("0") },
+	    CUT_OFF("0 of 1", "only 0 of 1 replicas") },
+};
+TABLE_TEST(without_half_of_the_sentinels_a_grant_needs_all_replicas, minorities)
+
 /* A session whose Sentinels have just named the old master. */
 static struct session *
 open_through(const char *url)
@@ -993,7 +1045,9 @@ TEST(a_redirect_to_a_node_that_failed_is_recognized)
 
 TEST(a_connection_gives_its_settings_to_a_session)
 {
-	static const struct lock_backend clustered = { .can = LOCK_HAS_NODES };
+	static const struct lock_backend clustered = {
+		.can = LOCK_HAS_NODES | LOCK_HAS_REPLICAS
+	};
 	static const struct lock_backend single = {
 		.can = ~(unsigned)LOCK_HAS_NODES
 	};

@@ -164,11 +164,12 @@ hold(void)
 	return &t.job;
 }
 
-TEST(a_cluster_is_detected_only_for_the_default_ttl)
+TEST(a_cluster_is_detected_only_for_a_lease_that_is_renewed)
 {
 	t.backend.can = LOCK_HAS_NODES;
+	t.spec.lock.renewed = false;
 	assert_false(hold()->lock->settings.detects_cluster);
-	t.spec.lock.default_ttl = true;
+	t.spec.lock.renewed = true;
 	assert_true(hold()->lock->settings.detects_cluster);
 }
 

@@ -161,12 +161,12 @@ static const struct {
 	const char *tail; /* after the id */
 } tails[] = {
 	{ { .renewed = true, .keep_history = 20, .summary_ms = 8 },
-	    "30000 1 0 20 5000 1 |c" CLIENT "k8|" },
+	    "32500 1 0 20 5000 1 |c" CLIENT "t30000|k8|" },
 	{ { WITH_B, .token = "t", .limit = 3, .min_hold_ms = 4,
 	      .summary_ms = -1 },
 	    "30000 3 4 0 0 2 p:{a}|p:{b}|t|c" CLIENT "k-|" },
 	{ { .handback = true, .renewed = true, .replace_at = 1 },
-	    "30000 1 0 - 5000 1 |s" CLIENT "x|" },
+	    "32500 1 0 - 5000 1 |s" CLIENT "x|t30000|" },
 	{ { .handback = true }, "30000 1 0 - 0 1 |l" CLIENT },
 	{ { .sets_history = true, .keep_history = 5, .summary_ms = 8 },
 	    "30000 1 0 5 0 1 |c" CLIENT "j5 |k8|" },

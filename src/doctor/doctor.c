@@ -196,10 +196,17 @@ say_hello(struct visit *v)
 {
 	const char *const words[] = { "HELLO", "2" };
 	struct session_request q = { .argc = 2, .argv = words };
+	int64_t begin = deadline_now(), start = begin, previous;
 	enum result r;
 
-	q.deadline = deadline_now() + v->doctor->connect_ns;
-	r = session_call(v->session, &q, &v->reply, &v->f);
+	/* rules.md: a slow lookup */
+	do {
+		previous = start;
+		q.deadline = start + v->doctor->connect_ns;
+		r = session_call(v->session, &q, &v->reply, &v->f);
+		start = addresses_timeout_start(
+		    begin, v->doctor->settings->lookup_ns);
+	} while ((r == RESULT_BROKEN || r == RESULT_TIMEOUT) && start > previous);
 	note_connection(
 	    &v->facts, session_transport(v->session), v->doctor->settings->url);
 	if (r == RESULT_BROKEN)

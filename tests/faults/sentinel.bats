@@ -32,16 +32,31 @@ all_go_on_at_the_new_master() {
 @test "the master dies: who holds a lock keeps it, and who waits gets it in turn, at the new one" { all_go_on_at_the_new_master KILL; }
 @test "the master hangs: who holds a lock and who waits for it leave it for the new one" { all_go_on_at_the_new_master STOP; }
 
-@test "of the replicas and of the Sentinels one dies and one hangs: nobody is disturbed, and a newcomer finds the master" {
+# The first node dies, and the others hang.
+nobody_is_disturbed_without() {
+	local name
 	hold "$lock"
 	three_wait a
-	node_kill b
-	node_kill x
-	kill -STOP "$(node_pid c)" "$(node_pid y)"
+	node_kill "$1"
+	for name in "${@:2}"; do kill -STOP "$(node_pid "$name")"; done
 	try -n "$lock" -- echo ran
 	assert_status 75
 	three_run_in_turn
 	assert_equal "$(holder_stderr)" ""
+}
+@test "the replicas and one Sentinel die or hang: nobody is disturbed, and a newcomer finds the master" { nobody_is_disturbed_without b c x; }
+@test "two of three Sentinels die or hang: nobody is disturbed, and a newcomer finds the master" { nobody_is_disturbed_without x y; }
+
+@test "two Sentinels and a replica are gone, as behind a partition: nothing starts, and the message says why" {
+	node_kill x
+	node_kill y
+	node_kill b
+	try --connect-timeout "$(lasting 1000)ms" --io-timeout "$(lasting 200)ms" "$lock" -- echo ran
+	assert_status 69
+	assert_output ""
+	assert_said_only cut-off votes=1 have=1
+	try status -q "$lock"
+	assert_status 1
 }
 
 @test "the manual's example runs its command when both replicas have the lock" {

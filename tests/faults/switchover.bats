@@ -36,7 +36,7 @@ array() {
 }
 # names NODE EPOCH [FAILOVER_STATE]: the reply to SENTINEL MASTER.
 names() {
-	array ip 127.0.0.1 port "$(port "$1")" config-epoch "$2" down-after-milliseconds "${DOWN_AFTER:-1000}" \
+	array ip 127.0.0.1 port "$(port "$1")" config-epoch "$2" num-slaves 0 down-after-milliseconds "${DOWN_AFTER:-1000}" \
 		flags "master${3:+,failover_in_progress}" ${3:+failover-state "$3"}
 }
 # scripted RULE...: one more Sentinel in $NETFLOCK_URL.

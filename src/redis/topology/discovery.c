@@ -132,7 +132,7 @@ begin(struct locator *locator, int64_t deadline)
 	for (int i = 0; i < d->count; i++) {
 		struct asked *a = &d->asked[i];
 
-		a->ended = a->certain = false;
+		a->ended = a->certain = a->outdated = false;
 		a->host[0] = a->data[0] = '\0';
 		if (locator_has_sentinels(locator))
 			discovery_ask_sentinel(locator, a);
@@ -375,7 +375,7 @@ step(struct locator *locator, const struct session_settings *settings,
 	struct discovery *d = locator->search;
 	bool sentinels = locator_has_sentinels(locator);
 	const struct asked *best, *rival;
-	int votes;
+	int votes, outdated;
 	bool all;
 
 	if (d == NULL && (d = discovery_new(locator, settings)) == NULL)
@@ -385,8 +385,7 @@ step(struct locator *locator, const struct session_settings *settings,
 	if (!d->running)
 		begin(locator, deadline);
 	all = hear_all(locator);
-	if (sentinels)
-		discovery_discard_outdated(d);
+	outdated = sentinels ? discovery_discard_outdated(d) : 0;
 	best = elect(d, &rival, &votes);
 	if (2 * votes > d->count)
 		shorten(d, sentinels ? STRAGGLER_NS : 0, 4);
@@ -397,9 +396,10 @@ step(struct locator *locator, const struct session_settings *settings,
 		begin(locator, deadline);
 		return step(locator, settings, deadline, f);
 	}
+	/* Those that have yet to learn of a failover know of no later one. */
 	if (sentinels) {
 		locator->sentinels.count = d->count;
-		locator->sentinels.votes = votes;
+		locator->sentinels.votes = votes + outdated;
 	}
 	return conclude(locator, best, rival, f);
 }

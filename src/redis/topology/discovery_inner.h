@@ -41,6 +41,7 @@ struct asked {
 	const char *words[3];
 	bool address_only;  /* it is being asked GET-MASTER-ADDR-BY-NAME ... */
 	bool restricted;    /* ... since SENTINEL MASTER is not permitted */
+	bool outdated; /* its answer in this round was discarded */
 	bool late;	    /* it has yet to answer in an earlier round */
 	int64_t skip_until; /* it is not waited for before this */
 	int64_t promoting_at; /* when it last reported a promotion */
@@ -77,8 +78,11 @@ enum result discovery_step_sentinel(const struct discovery *d, struct asked *a,
     struct reply **reply, struct failure *f);
 /* Copy the master's address from its REPLY into A.  False if it has none. */
 bool discovery_read_address(struct asked *a, const struct reply *reply);
-/* Before the vote: drop the answers from an outdated configuration. */
-void discovery_discard_outdated(struct discovery *d);
+/*
+ * Before the vote: drop the answers from an outdated configuration.  Returns how
+ * many this round has had.
+ */
+int discovery_discard_outdated(struct discovery *d);
 /*
  * RESULT_OK: the vote counts.  Otherwise a replica is being promoted: PENDING
  * until the next round, or RETRY if there is no time for one.

@@ -127,10 +127,11 @@ discovery_step_sentinel(const struct discovery *d, struct asked *a,
  * The epoch that we know counts only while its master works: Sentinels that
  * were set up anew begin at 0.
  */
-void
+int
 discovery_discard_outdated(struct discovery *d)
 {
 	int64_t latest = -1;
+	int count = 0;
 
 	for (int i = 0; i < d->count; i++)
 		if (d->asked[i].view.epoch > latest)
@@ -145,10 +146,13 @@ discovery_discard_outdated(struct discovery *d)
 
 		if (complete && a->view.epoch >= 0 &&
 		    (a->view.epoch < latest || superseded)) {
+			a->outdated |= a->host[0] != '\0';
 			a->host[0] = '\0';
 			a->view = SENTINEL_UNKNOWN;
 		}
+		count += a->outdated;
 	}
+	return count;
 }
 
 static bool

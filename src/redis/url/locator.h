@@ -49,7 +49,7 @@ enum locator_contact {
 /* What the Sentinels said in their last round.  All zero if there are none. */
 struct locator_sentinels {
 	int count;	       /* in the URL */
-	int votes;	       /* of those that named "server" */
+	int votes;	       /* they named "server", or a predecessor */
 	int64_t replicas;      /* that they list for it; -1: unknown */
 	int64_t down_after_ms; /* 0: unknown */
 	int64_t confirmed_at;  /* when that round began */

@@ -409,6 +409,10 @@ static const struct step minorities[] = {
 	    .rules = { DOWN(7001), DOWN(7002), LISTS(0, "2"), HELD,
 		REPLICATED("1") },
 	    CUT_OFF("1 of 3", "only 1 of 2 replicas") },
+	/* Just after a failover, only its leader knows the new master. */
+	{ THROUGH(THREE), GRANT,
+	    .rules = { LISTS(7001, "2"), NAMES(0, "7102", "0"), HELD },
+	    .reply = "held", .requests = GRANTED },
 	/* Nobody could be promoted. */
 	{ THROUGH(THREE), GRANT,
 	    .rules = { DOWN(7001), DOWN(7002), LISTS(0, "0"), HELD },

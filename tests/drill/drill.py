@@ -65,6 +65,8 @@ def parse_arguments():
     parser.add_argument("-j", "--parallel", type=positive, default=7, help="operations at the same time (default: 7)")
     parser.add_argument("--default-timeouts", action="store_true",
                         help="detect a dead master after 30 s (Sentinel) or 15 s (Cluster), instead of 2 s")
+    parser.add_argument("--mixed", type=os.path.abspath, metavar="PROGRAM",
+                        help="run every other job with this netflock, such as the last release")
     parser.add_argument("--patience", type=positive, default=45, metavar="SECONDS",
                         help="abandon the jobs of a round after this time without progress (default: 45)")
     parser.add_argument("--tap", action="store_true", help="print TAP for tests/run, and no progress")
@@ -74,7 +76,7 @@ def parse_arguments():
         if name not in OPERATIONS:
             parser.error(f"unknown operation '{name}': choose from {', '.join(OPERATIONS)}")
     settings.netflock = os.path.abspath(os.environ.get("NETFLOCK") or os.path.join(ROOT, "build", "netflock"))
-    for program in filter(None, (settings.netflock, os.environ.get("REDIS_SERVER"))):
+    for program in filter(None, (settings.netflock, settings.mixed, os.environ.get("REDIS_SERVER"))):
         if not shutil.which(program):
             parser.error(f"cannot execute '{program}'")
     return settings

@@ -28,6 +28,14 @@ class Lock:
     spanned: bool = False  # its holders run during the whole operation
 
 
+@dataclasses.dataclass(frozen=True)
+class Host:
+    """Where a job runs."""
+
+    program: str
+    url: str
+
+
 class Job:
     """The times are those of time.monotonic(), or None if the event has not happened."""
 
@@ -39,24 +47,24 @@ class Job:
         self.arrived = self.started = self.ended = self.exited = None
         self.overlapped = self.abandoned = False
         self.late = False  # other hosts have called for its due time, and have ended
-        self.process = self.status = None
+        self.host = self.process = self.status = None
         self.stderr = ""
         self.launched = threading.Event()
 
     def __str__(self):
-        return " ".join(("netflock", *self.options, self.lock.name))
+        return " ".join((self.host.program, *self.options, self.lock.name))
 
     @property
     def waits(self):
         return "-n" not in self.options
 
-    def run(self, netflock, directory, environment):
+    def run(self, directory, environment):
         """Return when netflock has exited."""
         file = self.lock.name + (".$NETFLOCK_SLOT" if self.lock.slots > 1 else "")
         command = COMMAND.format(file=file, mode="-s" if "--shared" in self.options else "-x")
         self.arrived = time.monotonic()
         self.process = subprocess.Popen(
-            [*DIE_WITH_PARENT, netflock, *self.options, self.lock.name, "--", "sh", "-c", command],
+            [*DIE_WITH_PARENT, self.host.program, *self.options, self.lock.name, "--", "sh", "-c", command],
             cwd=directory, env=environment, start_new_session=True, text=True, errors="replace",
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         self.launched.set()

@@ -36,9 +36,8 @@ def job_environment(url):
 
 
 class Load:
-    def __init__(self, netflock, directory, operation):
-        self.operation = operation
-        self.context = (netflock, directory, job_environment(operation.url))
+    def __init__(self, directory, operation):
+        self.directory, self.operation = directory, operation
         self.jobs, self.holders, self.threads = [], [], []
         self.numbers = itertools.count(1)
         self.stopping = threading.Event()
@@ -58,7 +57,8 @@ class Load:
 
     def submit(self, lock, options=(), seconds=0.1, may_be_busy=False, due=None):
         job = Job(lock, (*options, *(schedule_options(due) if due else ())), seconds, may_be_busy, due)
-        job.thread = self.in_background(job.run, *self.context)
+        job.host = self.operation.host_for(job)
+        job.thread = self.in_background(job.run, self.directory, job_environment(job.host.url))
         self.jobs.append(job)
         return job
 

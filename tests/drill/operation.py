@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: MIT
 """What all operations have in common."""
 
+import itertools
+
+from job import Host
 from runner.pace import factor
 from tools.topology import ServerError, wait_until
 
@@ -26,8 +29,10 @@ class Operation:
     other_protocols = ()
     new_locks_seconds = 45  # how long newcomers may keep arriving with unused names
 
-    def __init__(self, servers, default_timeouts):
-        self.servers, self.default_timeouts = servers, default_timeouts
+    def __init__(self, servers, settings):
+        self.servers, self.default_timeouts = servers, settings.default_timeouts
+        self.netflock, self.mixed = settings.netflock, settings.mixed
+        self.programs = itertools.cycle(filter(None, (self.netflock, self.mixed)))
         self.nodes, self.url = [], None
 
     def set_up(self):
@@ -46,6 +51,10 @@ class Operation:
 
     def finish(self, timeline, load):
         pass
+
+    def host_for(self, job):
+        """Return the host that is to run JOB.  In a mixed run, the programs take turns."""
+        return Host(next(self.programs), self.url)
 
     def lock_name(self, stem):
         """Return the name of a lock that the operation affects."""

@@ -22,7 +22,7 @@ SERVER_ERRORS = (ServerError, redis.RedisError, subprocess.TimeoutExpired)
 def run_round(operation, number, settings):
     operation.prepare()
     timeline, errors = Timeline(operation.planned), []
-    load = Load(settings.netflock, tempfile.mkdtemp(dir=operation.servers.directory), operation)
+    load = Load(tempfile.mkdtemp(dir=operation.servers.directory), operation)
     try:
         load.start_holders()
         time.sleep((number - 1) * AGE_STEP_SECONDS % AGE_LIMIT_SECONDS)
@@ -52,7 +52,7 @@ def run_round(operation, number, settings):
 def run_on_new_servers(kind, numbers, settings):
     """Yield the result of each round in NUMBERS, up to the first one that may have left the servers broken."""
     with tempfile.TemporaryDirectory(dir=settings.directory) as directory, Servers(directory) as servers:
-        operation = kind(servers, settings.default_timeouts)
+        operation = kind(servers, settings)
         try:
             operation.set_up()
             for number in numbers:

@@ -35,7 +35,7 @@ def wait_until(condition, what, seconds=60):
 
 
 def url(*servers, scheme="redis"):
-    return f"{scheme}://" + ",".join(f"{HOST}:{server.public}" for server in servers)
+    return f"{scheme}://" + ",".join(f"{server.host}:{server.public}" for server in servers)
 
 
 class Link:
@@ -66,7 +66,9 @@ class Link:
 
 
 class Server(launcher.Server):
-    """A server or a Sentinel.  It listens on .port, and netflock is to use .public."""
+    """A server or a Sentinel.  It listens on .port, and netflock is to use .host and .public."""
+
+    host = HOST
 
     def shut_down(self):
         with contextlib.suppress(redis.ConnectionError):
@@ -100,12 +102,16 @@ class Servers(contextlib.ExitStack):
         super().__init__()
         self.directory, self.link = os.path.abspath(directory), link
 
+    def create(self, directory, *lines, **properties):
+        """Return a server that has not been started.  A subclass can put it on another host."""
+        return Server(directory, *lines, **properties)
+
     def start(self, *lines, options=(), environment=None):
         """Start a server with these LINES in its configuration file."""
         port = launcher.reserve_port(self)
         directory = os.path.join(self.directory, str(port))
         os.mkdir(directory)
-        server = Server(directory, *lines, port=port, environment=environment)
+        server = self.create(directory, *lines, port=port, environment=environment)
         server.public = self.link.to(port) if self.link else port
         self.callback(server.kill)
         server.start(*options)
@@ -114,13 +120,14 @@ class Servers(contextlib.ExitStack):
     def replicated(self, replicas):
         """Return a master and its replicas."""
         master = self.start("repl-diskless-sync-delay 0")
-        others = [self.start("repl-diskless-sync-delay 0", f"replicaof {HOST} {master.port}") for _ in range(replicas)]
+        lines = ("repl-diskless-sync-delay 0", f"replicaof {master.host} {master.port}")
+        others = [self.start(*lines) for _ in range(replicas)]
         wait_until(lambda: all(other.follows(master) for other in others), "the replicas follow the master")
         return [master, *others]
 
     def sentinels(self, master, *lines):
         """Return three Sentinels that watch MASTER under the name "db"."""
-        monitor = f"sentinel monitor db {HOST} {master.public} 2"
+        monitor = f"sentinel monitor db {master.host} {master.public} 2"
         return [self.start(monitor, *lines, options=["--sentinel"]) for _ in range(3)]
 
     def cluster(self, *lines, replicated=False):
@@ -134,7 +141,7 @@ class Servers(contextlib.ExitStack):
             node.call("CLUSTER", "ADDSLOTS", *range(i * SLOTS // 3, (i + 1) * SLOTS // 3))
         for i, node in enumerate(nodes):
             for other in nodes[:i]:
-                node.call("CLUSTER", "MEET", HOST, other.port)
+                node.call("CLUSTER", "MEET", other.host, other.port)
         for master, replica in zip(nodes, nodes[3:]):
             name = master.call("CLUSTER", "MYID")
             wait_until(lambda: replica.call("CLUSTER", "REPLICATE", name), "the replica knows its master")

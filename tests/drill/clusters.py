@@ -15,6 +15,7 @@ from runner.pace import factor
 from tools.topology import HOST, SLOTS, Link, cluster_is_up, url, wait_until
 
 NODE_TIMEOUT_MS = 15000  # the default
+SHORT_NODE_TIMEOUT_MS = 5000
 USED_SLOTS = range(6)
 # On loopback a slot moves too fast to meet a request.  With this latency between redis-cli and the source, and
 # this many MIGRATEs besides those of the locks, it takes up to a second.  No lock is granted in that time, so it
@@ -50,6 +51,10 @@ class ClusterOperation(Operation):
     def node_timeout_ms(self):
         return self.detection_ms(NODE_TIMEOUT_MS)
 
+    def short_node_timeout_ms(self):
+        short_ms = min(round(SHORT_NODE_TIMEOUT_MS * factor()), NODE_TIMEOUT_MS)
+        return NODE_TIMEOUT_MS if self.default_timeouts else short_ms
+
     def prepare(self):
         wait_until(lambda: cluster_is_up(self.nodes), "the cluster is up")
         self.old = wait_until(self.owner, "all nodes name the same owner")
@@ -58,9 +63,9 @@ class ClusterOperation(Operation):
     def lock_name(self, stem):
         return name_in_slots(stem, USED_SLOTS)
 
-    def owner(self):
-        """Return the master of the used slots if all running nodes agree on it."""
-        ports = {master[1] for node in self.nodes if node.is_running()
+    def owner(self, nodes=None):
+        """Return the master of the used slots if all running NODES agree on it."""
+        ports = {master[1] for node in nodes or self.nodes if node.is_running()
                  for first, _, master, *_ in node.call("CLUSTER", "SLOTS") if first in USED_SLOTS}
         return next((node for node in self.nodes if ports == {node.public}), None)
 
@@ -98,7 +103,7 @@ class ClusterFailover(ClusterElection):
 
     def node_timeout_ms(self):
         """The default would allow only two rounds in a minute."""
-        return NODE_TIMEOUT_MS if self.default_timeouts else min(round(5000 * factor()), NODE_TIMEOUT_MS)
+        return self.short_node_timeout_ms()
 
     def perform(self, timeline):
         self.verify_aim()

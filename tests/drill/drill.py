@@ -13,6 +13,7 @@ fails.
     runs           commands that started during or after the operation
     due times      for which jobs with --schedule were called, before the operation or later
     refused        newcomers that gave up while no lock could be granted, which is allowed
+    stopped        commands that lost their lock on a host that was cut off, as they must
     overlaps       commands that found the local flock of their lock or slot taken
     double runs    --once-per and --min-hold jobs that ran again, and due times with a second start
     lost           due times that no punctual host started, although none was refused
@@ -39,14 +40,17 @@ sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import report  # noqa: E402
 from clusters import ClusterDeath, ClusterFailover, Reshard, ReshardKeyByKey  # noqa: E402
 from failovers import Failover, SentinelDeath, SentinelFailover  # noqa: E402
+from partitions import ClusterPartition, SentinelPartition  # noqa: E402
 from restarts import CleanRestart, CrashRestart, RollingRestart  # noqa: E402
 from rounds import run_rounds  # noqa: E402
 from runner.files import ROOT  # noqa: E402
 from runner.launcher import die_with_parent  # noqa: E402
+from runner.privileges import can_unshare, pretend_to_be_root  # noqa: E402
 from runner.processes import adopt_orphans, kill_all, living  # noqa: E402
 
 # The slowest come first, so that none of them runs alone at the end.
 OPERATIONS = {kind.name: kind for kind in (
+    ClusterPartition, SentinelPartition,
     SentinelFailover, SentinelDeath, ClusterDeath, CrashRestart, RollingRestart, Reshard, ReshardKeyByKey,
     ClusterFailover, Failover, CleanRestart)}
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
@@ -89,9 +93,19 @@ def start_worker():
         signal.signal(number, signal.SIG_DFL)
 
 
-def run_operations(settings):
-    """Each operation has a process of its own, so that a busy one does not delay the timestamps of the others."""
+def choose_operations(settings):
+    """Return the operations that can run, and those that have to be skipped."""
     kinds = [kind for name, kind in OPERATIONS.items() if name in (settings.operations or OPERATIONS)]
+    if any(kind.namespaces for kind in kinds):
+        pretend_to_be_root()
+    skipped = [kind for kind in kinds if kind.namespaces and not can_unshare()]
+    if skipped and settings.operations:
+        sys.exit(f"{skipped[0].name} needs the privilege to create namespaces")
+    return [kind for kind in kinds if kind not in skipped], skipped
+
+
+def run_operations(kinds, settings):
+    """Each operation has a process of its own, so that a busy one does not delay the timestamps of the others."""
     pool = concurrent.futures.ProcessPoolExecutor(
         min(settings.parallel, len(kinds)), multiprocessing.get_context("fork"), start_worker)
     futures = {kind: pool.submit(run_rounds, kind, settings) for kind in kinds}
@@ -115,6 +129,7 @@ def clean_up(directory):
 
 def main():
     settings = parse_arguments()
+    kinds, skipped = choose_operations(settings)
     os.environ.pop("REDISCLI_AUTH", None)
     if server := os.environ.get("REDIS_SERVER"):
         os.environ["REDIS_SERVER"] = os.path.abspath(shutil.which(server))
@@ -123,13 +138,15 @@ def main():
         signal.signal(number, interrupted)
     settings.directory = tempfile.mkdtemp(prefix="drill.")
     try:
-        outcomes = run_operations(settings)
+        outcomes = run_operations(kinds, settings)
     finally:
         clean_up(settings.directory)
     if settings.tap:
-        report.print_tap(outcomes, settings.verbose)
+        report.print_tap(outcomes, skipped, settings.verbose)
     else:
         print("", *report.table(outcomes), sep="\n")
+        if skipped:
+            print("skipped, because namespaces cannot be created:", *(kind.name for kind in skipped))
     return 1 if any(map(report.failed_rounds, outcomes.values())) else 0
 
 

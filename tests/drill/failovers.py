@@ -51,9 +51,9 @@ class SentinelOperation(Operation):
         return ((master["port"], master["flags"], master["num-other-sentinels"]) == (str(self.old.port), "master", "2")
                 and [(each["flags"], each["master-link-status"]) for each in replicas] == [("slave", "ok")] * 2)
 
-    def successor(self):
-        """Return the new master if all Sentinels name it."""
-        ports = {int(each.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "db")[1]) for each in self.sentinels}
+    def successor(self, sentinels=None):
+        """Return the new master if all SENTINELS name it."""
+        ports = {int(each.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "db")[1]) for each in sentinels or self.sentinels}
         return next((node for node in self.nodes if node is not self.old and ports == {node.port}), None)
 
 

@@ -17,6 +17,8 @@ subprocess._USE_VFORK = False
 # is closed.
 COMMAND = ('exec 9>>"{file}"; if flock -n {mode} 9; then how=alone; else how=overlap; fi; '
            'echo "$how $NETFLOCK_DUE"; read -r _; exit 0')
+# A command that ends at TERM would hide a KILL that comes too late.
+IGNORE_TERM = "trap '' TERM; "
 
 
 @dataclasses.dataclass(frozen=True)
@@ -26,6 +28,7 @@ class Lock:
     slots: int = 1
     once: bool = False  # a second run is a double run
     spanned: bool = False  # its holders run during the whole operation
+    cut_off: bool = False  # these holders run on the host that a partition cuts off
 
 
 @dataclasses.dataclass(frozen=True)
@@ -34,6 +37,8 @@ class Host:
 
     program: str
     url: str
+    site: object = None  # a Site, or None for the drill's own namespaces
+    cut_off: bool = False  # a partition leaves it with the old master
 
 
 class Job:
@@ -52,7 +57,7 @@ class Job:
         self.launched = threading.Event()
 
     def __str__(self):
-        return " ".join((self.host.program, *self.options, self.lock.name))
+        return " ".join((self.host.program, *self.options, self.lock.name)) + " (cut off)" * self.host.cut_off
 
     @property
     def waits(self):
@@ -62,6 +67,8 @@ class Job:
         """Return when netflock has exited."""
         file = self.lock.name + (".$NETFLOCK_SLOT" if self.lock.slots > 1 else "")
         command = COMMAND.format(file=file, mode="-s" if "--shared" in self.options else "-x")
+        if self.host.cut_off:
+            command = IGNORE_TERM + command
         self.arrived = time.monotonic()
         self.process = subprocess.Popen(
             [*DIE_WITH_PARENT, self.host.program, *self.options, self.lock.name, "--", "sh", "-c", command],

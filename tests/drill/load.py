@@ -38,7 +38,7 @@ def job_environment(url):
 class Load:
     def __init__(self, directory, operation):
         self.directory, self.operation = directory, operation
-        self.jobs, self.holders, self.threads = [], [], []
+        self.jobs, self.holders, self.waiters, self.threads = [], [], [], []
         self.numbers = itertools.count(1)
         self.stopping = threading.Event()
         self.dues = itertools.count((int(time.time()) - 86400) // 60 * 60, 60)
@@ -49,16 +49,19 @@ class Load:
     def slots_lock(self, kind, **properties):
         return self.lock(kind, ("--slots", str(SLOTS)), slots=SLOTS, **properties)
 
-    def in_background(self, function, *arguments):
+    def in_background(self, function, *arguments, site=None):
         thread = threading.Thread(target=function, args=arguments, daemon=True)
-        thread.start()
+        if site:
+            site.call(thread.start)
+        else:
+            thread.start()
         self.threads.append(thread)
         return thread
 
     def submit(self, lock, options=(), seconds=0.1, may_be_busy=False, due=None):
         job = Job(lock, (*options, *(schedule_options(due) if due else ())), seconds, may_be_busy, due)
         job.host = self.operation.host_for(job)
-        job.thread = self.in_background(job.run, self.directory, job_environment(job.host.url))
+        job.thread = self.in_background(job.run, self.directory, job_environment(job.host.url), site=job.host.site)
         self.jobs.append(job)
         return job
 
@@ -76,17 +79,21 @@ class Load:
 
     def start_holders(self):
         """Start the holders that span the operation, and then the waiters behind them."""
-        wanted = [(self.lock("held", options, spanned=True), (), 1) for options in [(), *self.protocols()]]
+        self.hold_locks(spanned=True)
+        if self.operation.partitioned:
+            self.hold_locks(spanned=True, cut_off=True)
+
+    def hold_locks(self, **properties):
+        wanted = [(self.lock("held", options, **properties), (), 1) for options in [(), *self.protocols()]]
         if self.operation.native:
-            wanted.append((self.lock("held-shared", spanned=True), SHARED, 2))
-            wanted.append((self.slots_lock("held-slots", spanned=True), (), SLOTS))
-        self.holders = [self.submit(lock, options, None) for lock, options, count in wanted for _ in range(count)]
+            wanted.append((self.lock("held-shared", **properties), SHARED, 2))
+            wanted.append((self.slots_lock("held-slots", **properties), (), SLOTS))
+        self.holders += [self.submit(lock, options, None) for lock, options, count in wanted for _ in range(count)]
         if self.operation.native:
-            self.holders.append(self.submit(self.lock("held-due", spanned=True), NONBLOCK, None, due=next(self.dues)))
+            self.holders.append(self.submit(self.lock("held-due", **properties), NONBLOCK, None, due=next(self.dues)))
             self.submit(self.lock("due"), NONBLOCK, due=next(self.dues)).thread.join()
         wait_until(lambda: all(job.started or job.exited for job in self.holders), "the holders run")
-        for lock, _, _ in wanted * 2:
-            self.submit(lock)
+        self.waiters += [self.submit(lock) for lock, _, _ in wanted * 2]
 
     def start_traffic(self):
         self.new_locks_until = time.monotonic() + self.operation.new_locks_seconds

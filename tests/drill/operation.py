@@ -5,7 +5,7 @@ import itertools
 
 from job import Host
 from runner.pace import factor
-from tools.topology import ServerError, wait_until
+from tools.topology import ServerError, Servers, wait_until
 
 # Sentinels ping once a second.  With a limit of 1 s they often take a new master for dead, and fail over again.
 DETECTION_MS = 2000
@@ -19,13 +19,18 @@ def verify(condition, complaint):
 class Operation:
     """A topology, and what an operator or an accident does to it.
 
-    set_up() is called once.  Each round then calls prepare() before any job runs, perform() under load, and finish()
-    when the holders have been told to end.  Any of them raises ServerError if the servers do not do what was asked.
+    set_up() is called once.  Each round then calls prepare() before any job runs, perform() and recover() under load,
+    and finish() when the holders have been told to end.  Any of them raises ServerError if the servers do not do what
+    was asked.
     """
 
     name = None
+    servers_class = Servers
     planned = True
     native = True  # the backend has queues, shared locks, slots, --min-hold, --once-per and --schedule
+    namespaces = False  # it creates some
+    partitioned = False  # it has holders on a host that is cut off, besides the usual ones
+    repeatable = True  # another round can use the same servers
     other_protocols = ()
     new_locks_seconds = 45  # how long newcomers may keep arriving with unused names
 
@@ -48,6 +53,9 @@ class Operation:
     def perform(self, timeline):
         """Do the operation, wait until the servers have recovered, and verify that it has happened."""
         raise NotImplementedError
+
+    def recover(self, timeline, load):
+        """End a fault that perform() has left in place."""
 
     def finish(self, timeline, load):
         pass

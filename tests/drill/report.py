@@ -4,12 +4,14 @@
 import collections
 import sys
 
-from runner.tap import Tap
+from runner.tap import MISSING_PRIVILEGE, Tap
 from verdict import DOUBLE_RUN, KILLED, LOST, OTHER, OVERLAP
 
 EXAMPLES = 2  # findings of each kind that are shown for a round, unless all are asked for
-COLUMNS = ("rounds", "runs", "due times", "refused", "overlaps", "double runs", "lost", "killed", "errors",
+COLUMNS = ("rounds", "runs", "due times", "refused", "stopped", "overlaps", "double runs", "lost", "killed", "errors",
            "longest stall", "verdict")
+PLANNED_CLAIM = "no job overlaps, runs twice, stalls, is lost or is killed"
+UNPLANNED_CLAIM = "no job is killed needlessly, and only a lost write lets one overlap or run twice"
 
 
 def failed_rounds(results):
@@ -35,12 +37,17 @@ def print_round(name, number, result, verbose):
     sys.stdout.flush()
 
 
+def cell(kind, results):
+    """Return the number of findings of KIND that fail, and in parentheses that of the others."""
+    fails = [finding.fails for result in results for finding in result.findings if finding.kind == kind]
+    return str(sum(fails)) + ("" if all(fails) else f" ({fails.count(False)})")
+
+
 def row(results):
-    counts = collections.Counter(finding.kind for result in results for finding in result.findings)
     failed = failed_rounds(results)
     return (len(results), sum(result.runs for result in results), sum(result.dues for result in results),
-            sum(result.refused for result in results),
-            *(counts[kind] for kind in (OVERLAP, DOUBLE_RUN, LOST, KILLED, OTHER)),
+            sum(result.refused for result in results), sum(result.stopped for result in results),
+            *(cell(kind, results) for kind in (OVERLAP, DOUBLE_RUN, LOST, KILLED, OTHER)),
             f"{max(result.stall for result in results):.1f} s", f"{failed} FAILED" if failed else "ok")
 
 
@@ -52,16 +59,17 @@ def table(outcomes):
     for name, *cells in rows:
         yield "  ".join([name.ljust(widths[0]), *map(str.rjust, cells, widths[1:])])
     if not all(kind.planned for kind in outcomes):
-        yield ("* unplanned: stalls and lost due times are not judged, "
-               "nor are overlaps and double runs after a write that Redis may lose")
+        yield ("* unplanned: stalls are not judged, nor are the numbers in parentheses: "
+               "lost due times, and what follows from a write that Redis may lose")
 
 
-def print_tap(outcomes, verbose):
+def print_tap(outcomes, skipped, verbose):
     tap = Tap()
     for line in table(outcomes):
         print("##", line)
     for kind, results in outcomes.items():
-        claim = "no job overlaps, runs twice, stalls, is lost or is killed" if kind.planned else "no job is killed"
-        tap.check(not failed_rounds(results), f"{kind.name}: {claim}")
+        tap.check(not failed_rounds(results), f"{kind.name}: {PLANNED_CLAIM if kind.planned else UNPLANNED_CLAIM}")
         tap.note(*(line for result in results for line in details(result, verbose)))
+    for kind in skipped:
+        tap.check(True, f"{kind.name} # skip {MISSING_PRIVILEGE}namespaces")
     tap.finish()

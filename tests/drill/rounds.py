@@ -9,7 +9,7 @@ import redis
 from load import Load
 from report import print_round
 from runner.pace import factor
-from tools.topology import ServerError, Servers
+from tools.topology import ServerError
 from verdict import OTHER, Finding, Result, Timeline, judge
 
 LEAD_SECONDS = 2  # traffic before the operation
@@ -31,6 +31,7 @@ def run_round(operation, number, settings):
         timeline.began = time.monotonic()
         try:
             operation.perform(timeline)
+            operation.recover(timeline, load)
         except SERVER_ERRORS as error:
             errors.append(Finding(OTHER, str(error)))
         slowness = factor()
@@ -51,14 +52,14 @@ def run_round(operation, number, settings):
 
 def run_on_new_servers(kind, numbers, settings):
     """Yield the result of each round in NUMBERS, up to the first one that may have left the servers broken."""
-    with tempfile.TemporaryDirectory(dir=settings.directory) as directory, Servers(directory) as servers:
+    with tempfile.TemporaryDirectory(dir=settings.directory) as directory, kind.servers_class(directory) as servers:
         operation = kind(servers, settings)
         try:
             operation.set_up()
             for number in numbers:
                 result = run_round(operation, number, settings)
                 yield result
-                if any(finding.kind == OTHER for finding in result.findings):
+                if not kind.repeatable or any(finding.kind == OTHER for finding in result.findings):
                     return
         except SERVER_ERRORS as error:
             yield Result([Finding(OTHER, str(error))])

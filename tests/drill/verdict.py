@@ -5,7 +5,7 @@ import collections
 import dataclasses
 import math
 
-UNAVAILABLE, BUSY = 69, 75
+UNAVAILABLE, BUSY, LOCK_LOST = 69, 75, 76
 OVERLAP, DOUBLE_RUN, KILLED, STALL, OTHER = "overlap", "double run", "killed", "stall", "error"
 LOST = "lost"
 # A job that arrives this shortly before an outage may not have reached the server yet.
@@ -20,6 +20,9 @@ class Timeline:
     planned: bool
     began: float = math.inf
     durable: float = math.inf  # Redis guarantees to keep only what was written before this time
+    switched: float = math.inf  # a job that arrives later must not rely on the old server ...
+    settled: float = math.inf  # ... nor one whose command starts later
+    recovered: float = math.inf  # a job that arrives later must not be refused, unless it is cut off
     embargo: tuple = (math.inf, math.inf)  # a quorum must not grant locks in this interval
     stall_bound: float = STALL_BOUND_SECONDS  # longer on a slow machine
 
@@ -39,6 +42,7 @@ class Result:
     runs: int = 0  # commands that started after the operation had begun
     dues: int = 0  # due times for which a scheduled job was called
     refused: int = 0  # newcomers that were rightly turned away during an outage
+    stopped: int = 0  # commands that were rightly stopped on a host that was cut off
     stall: float = 0.0
 
 
@@ -64,7 +68,16 @@ def is_refused(job, timeline):
         return job.status == UNAVAILABLE and (in_embargo or timed_out)
     # After a loss of data, a newcomer may also yield to a holder that has not come back yet.
     gave_up = job.status == UNAVAILABLE or (job.status == BUSY and not job.waits and not job.may_be_busy)
-    return gave_up and is_newcomer
+    return gave_up and is_newcomer and (job.arrived < timeline.recovered or job.host.cut_off)
+
+
+def is_stopped(job):
+    return job.host.cut_off and bool(job.started) and job.status == LOCK_LOST
+
+
+def may_lose_writes(jobs, timeline):
+    """Whether one of the JOBS ran early enough to have relied on the old server through no fault of netflock."""
+    return any(job.arrived < timeline.switched and job.started < timeline.settled for job in jobs)
 
 
 def has_expected_status(job):
@@ -77,7 +90,7 @@ def find_killed(jobs, timeline):
             # A lost release blocks a lock for one lease, but the spanning holders release after the recovery.
             fails = timeline.planned or job.lock.spanned or bool(job.started)
             yield Finding(STALL, describe(job, timeline), fails)
-        elif not has_expected_status(job) and not is_refused(job, timeline):
+        elif not has_expected_status(job) and not is_refused(job, timeline) and not is_stopped(job):
             yield Finding(KILLED, describe(job, timeline))
 
 
@@ -88,12 +101,13 @@ def find_conflicts(jobs, timeline):
         if job.overlapped:
             others = [other for other in runs
                       if other is not job and other.started < job.ended and other.ended > job.started]
-            durable = timeline.planned or any(other.started < timeline.durable for other in others)
+            durable = timeline.planned or any(
+                other.started < timeline.durable or not may_lose_writes([job, other], timeline) for other in others)
             yield Finding(OVERLAP, "\n".join(describe(each, timeline) for each in [job, *others[:2]]), durable)
     # A run that was killed is not a success, so it may be repeated.
     if len(runs) > 1 and runs[0].lock.once and runs[0].status == 0:
         text = "\n".join(describe(job, timeline) for job in runs)
-        yield Finding(DOUBLE_RUN, text, runs[0].exited < timeline.durable)
+        yield Finding(DOUBLE_RUN, text, runs[0].exited < timeline.durable or not may_lose_writes(runs, timeline))
 
 
 def find_wrong_starts(jobs, timeline):
@@ -103,7 +117,7 @@ def find_wrong_starts(jobs, timeline):
         runs = sorted((job for job in calls if job.started), key=lambda job: job.started)
         text = "\n".join(describe(job, timeline) for job in calls)
         if len(runs) > 1:
-            yield Finding(DOUBLE_RUN, text, runs[0].started < timeline.durable)
+            yield Finding(DOUBLE_RUN, text, runs[0].started < timeline.durable or not may_lose_writes(runs, timeline))
         # The late host must not hide that those on time have all skipped.
         if all(run.late for run in runs) and not any(is_refused(job, timeline) for job in calls):
             yield Finding(LOST, text, timeline.planned)
@@ -136,6 +150,7 @@ def judge(jobs, timeline):
     result.runs = sum(job.started > timeline.began for job in jobs if job.started)
     result.dues = len({job.due for job in jobs if job.due})
     result.refused = sum(is_refused(job, timeline) for job in jobs)
+    result.stopped = sum(map(is_stopped, jobs))
     by_lock = collections.defaultdict(list)
     for job in jobs:
         by_lock[job.lock].append(job)

@@ -4,11 +4,11 @@
 # suite: long='--tap --rounds 1 --parallel 5 --patience 15'
 # It runs alone: with autogroups, the kernel gives each session an equal share, so the servers would starve in theirs,
 # and each outage would last several times as long as planned.  More than five rounds at once saturate two processors.
-"""Do routine maintenance on real servers while jobs run with netflock's default settings, and count the damage.
+"""Do maintenance on real servers, or break their network, while jobs run with default settings, and count the damage.
 
-A planned operation fails on any overlap, double run, lost due time or killed job, and on a stall of 5 s.  An unplanned
-one fails on a killed job, and on an overlap or a double run that no lost write explains.  The status is 1 if any round
-fails.
+A planned operation fails on any overlap, double run, lost due time or killed job, and on a stall of 5 s more than a
+lookup takes.  An unplanned one fails on a killed job, and on an overlap or a double run that no lost write explains.
+The status is 1 if any round fails.  The operations *-partition and dns-* are skipped if they cannot create namespaces.
 
     runs           commands that started during or after the operation
     due times      for which jobs with --schedule were called, before the operation or later
@@ -40,6 +40,7 @@ sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import report  # noqa: E402
 from clusters import ClusterDeath, ClusterFailover, Reshard, ReshardKeyByKey  # noqa: E402
 from failovers import Failover, SentinelDeath, SentinelFailover  # noqa: E402
+from names import AllNameServersDead, FirstNameServerDead, MissingName, MovedName, SlowNameServers  # noqa: E402
 from partitions import ClusterPartition, SentinelPartition  # noqa: E402
 from restarts import CleanRestart, CrashRestart, RollingRestart  # noqa: E402
 from rounds import run_rounds  # noqa: E402
@@ -50,8 +51,8 @@ from runner.processes import adopt_orphans, kill_all, living  # noqa: E402
 
 # The slowest come first, so that none of them runs alone at the end.
 OPERATIONS = {kind.name: kind for kind in (
-    ClusterPartition, SentinelPartition,
-    SentinelFailover, SentinelDeath, ClusterDeath, CrashRestart, RollingRestart, Reshard, ReshardKeyByKey,
+    ClusterPartition, SentinelPartition, MovedName, AllNameServersDead, SlowNameServers, FirstNameServerDead,
+    MissingName, SentinelFailover, SentinelDeath, ClusterDeath, CrashRestart, RollingRestart, Reshard, ReshardKeyByKey,
     ClusterFailover, Failover, CleanRestart)}
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
@@ -70,7 +71,8 @@ def parse_arguments():
     parser.add_argument("--default-timeouts", action="store_true",
                         help="detect a dead master after 30 s (Sentinel) or 15 s (Cluster), instead of 2 s")
     parser.add_argument("--mixed", type=os.path.abspath, metavar="PROGRAM",
-                        help="run every other job with this netflock, such as the last release")
+                        help="run every other job with this netflock, such as the last release, except on hosts "
+                             "that a partition or trouble with DNS puts at risk")
     parser.add_argument("--patience", type=positive, default=45, metavar="SECONDS",
                         help="abandon the jobs of a round after this time without progress (default: 45)")
     parser.add_argument("--tap", action="store_true", help="print TAP for tests/run, and no progress")

@@ -25,6 +25,7 @@ class Timeline:
     recovered: float = math.inf  # a job that arrives later must not be refused, unless it is cut off
     embargo: tuple = (math.inf, math.inf)  # a quorum must not grant locks in this interval
     stall_bound: float = STALL_BOUND_SECONDS  # longer on a slow machine
+    lookup: float = 0  # the seconds that a name takes to resolve, which are added to that bound
 
 
 @dataclasses.dataclass
@@ -64,7 +65,8 @@ def is_refused(job, timeline):
         begin, end = timeline.embargo
         in_embargo = not job.waits and job.exited > begin and job.arrived < end
         # On a slow machine, a stall that is still allowed can outlast --connect-timeout.
-        timed_out = is_newcomer and STALL_BOUND_SECONDS <= job.exited - job.arrived < timeline.stall_bound
+        took = job.exited - job.arrived - timeline.lookup
+        timed_out = is_newcomer and STALL_BOUND_SECONDS <= took < timeline.stall_bound
         return job.status == UNAVAILABLE and (in_embargo or timed_out)
     # After a loss of data, a newcomer may also yield to a holder that has not come back yet.
     gave_up = job.status == UNAVAILABLE or (job.status == BUSY and not job.waits and not job.may_be_busy)
@@ -154,13 +156,14 @@ def judge(jobs, timeline):
     by_lock = collections.defaultdict(list)
     for job in jobs:
         by_lock[job.lock].append(job)
+    bound = timeline.stall_bound + timeline.lookup
     for its_jobs in by_lock.values():
         result.findings += find_conflicts(its_jobs, timeline)
         result.findings += find_wrong_starts(its_jobs, timeline)
         seconds, since = longest_stall(its_jobs, timeline)
         result.stall = max(result.stall, seconds)
-        if timeline.planned and seconds >= timeline.stall_bound:
-            lines = [f"{seconds:.1f} s from {since - timeline.began:+.1f} s; the bound is {timeline.stall_bound:.1f} s"]
+        if timeline.planned and seconds >= bound:
+            lines = [f"{seconds:.1f} s from {since - timeline.began:+.1f} s; the bound is {bound:.1f} s"]
             lines += [describe(job, timeline) for job in its_jobs if job.arrived <= since <= job.exited]
             result.findings.append(Finding(STALL, "\n".join(lines)))
     if not result.runs:

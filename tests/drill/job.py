@@ -13,10 +13,10 @@ from runner.launcher import DIE_WITH_PARENT
 # Before Python 3.11.5, vfork() blocks all threads until the child runs, which delays their timestamps under load.
 subprocess._USE_VFORK = False
 
-# The command tries a local flock, reports the result and its due time, and keeps the flock until its standard input
-# is closed.
+# The command tries a local flock, reports the result, the file and its due time, and keeps the flock until its standard
+# input is closed.
 COMMAND = ('exec 9>>"{file}"; if flock -n {mode} 9; then how=alone; else how=overlap; fi; '
-           'echo "$how $NETFLOCK_DUE"; read -r _; exit 0')
+           'echo "$how,{file},$NETFLOCK_DUE"; read -r _; exit 0')
 # A command that ends at TERM would hide a KILL that comes too late.
 IGNORE_TERM = "trap '' TERM; "
 
@@ -51,6 +51,7 @@ class Job:
         self.due, self.reported_due = due, None  # in seconds since 1970: by its --schedule, and by NETFLOCK_DUE
         self.arrived = self.started = self.ended = self.exited = None
         self.overlapped = self.abandoned = False
+        self.file = None  # of its local flock; each slot has its own
         self.late = False  # other hosts have called for its due time, and have ended
         self.host = self.process = self.status = None
         self.stderr = ""
@@ -63,10 +64,18 @@ class Job:
     def waits(self):
         return "-n" not in self.options
 
+    @property
+    def shares(self):
+        return "--shared" in self.options
+
+    def excludes(self, other):
+        """Whether the two commands, which have both started, must not run together."""
+        return other is not self and other.file == self.file and not (self.shares and other.shares)
+
     def run(self, directory, environment):
         """Return when netflock has exited."""
         file = self.lock.name + (".$NETFLOCK_SLOT" if self.lock.slots > 1 else "")
-        command = COMMAND.format(file=file, mode="-s" if "--shared" in self.options else "-x")
+        command = COMMAND.format(file=file, mode="-s" if self.shares else "-x")
         if self.host.cut_off:
             command = IGNORE_TERM + command
         self.arrived = time.monotonic()
@@ -77,7 +86,7 @@ class Job:
         self.launched.set()
         with self.process:
             if report := self.process.stdout.readline():
-                how, _, due = report.strip().partition(" ")
+                how, self.file, due = report.strip().split(",")
                 self.started, self.overlapped = time.monotonic(), how != "alone"
                 self.reported_due = int(due) if due else None
                 # The output becomes readable early if the command is killed.

@@ -102,7 +102,7 @@ def find_conflicts(jobs, timeline):
     for job in runs:
         if job.overlapped:
             others = [other for other in runs
-                      if other is not job and other.started < job.ended and other.ended > job.started]
+                      if job.excludes(other) and other.started < job.ended and other.ended > job.started]
             durable = timeline.planned or any(
                 other.started < timeline.durable or not may_lose_writes([job, other], timeline) for other in others)
             yield Finding(OVERLAP, "\n".join(describe(each, timeline) for each in [job, *others[:2]]), durable)

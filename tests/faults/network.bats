@@ -120,7 +120,8 @@ fails() {
 }
 
 @test "a lookup takes longer than the default connect timeout: every form works, and silently" {
-	local call pids=() pid
+	local call pids=() pid minute
+	minute=$(date +%M)
 	cd "$BATS_TEST_TMPDIR"
 	slow_names
 	echo '* * * * * touch ran' >crontab
@@ -136,7 +137,8 @@ fails() {
 		assert_status 0
 	done
 	assert_equal "$(cat background.*.err)" ""
-	[ -e ran ]
+	# A job is not due in a minute before its first definition.
+	[ -e ran ] || [ "$(date +%M)" != "$minute" ]
 	try history "$lock"
 	assert_output_matches 127
 }
@@ -148,7 +150,7 @@ fails() {
 
 @test "the name server does not answer, and no timeout is set: 69 soon after the resolver has given up" {
 	silent_names
-	fails 11000 unreachable "server~'db\.example.*" -- -u redis://db.example
+	fails 11000 unreachable "server~'db\.example:6379': temporary failure.*" -- -u redis://db.example
 }
 
 @test "there is no name server: 69, and the name" {
@@ -319,6 +321,7 @@ replica_beside() {
 	second_server --replicaof 10.9.0.1 6379 --bind 10.9.0.2 --port 6379 --protected-mode no --repl-diskless-sync-delay 0
 	wait_until second_follows
 }
+second_has() { [ "$($RS EXISTS "$1")" = 1 ]; }
 name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 
 @test "the name moves to a copy, and the old server stays a master: holders and waiters follow before a lease is over" {
@@ -330,6 +333,7 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	native=$HOLDER
 	background "$NETFLOCK" -u redis://db $TERMS "$lock" -- true
 	wait_for_waiters 1
+	wait_until second_has "$lock"
 	$RS REPLICAOF NO ONE >/dev/null
 	name_leads_to 10.9.0.2
 	wait_until second_is_listened_to 2

@@ -470,7 +470,8 @@ keeper_is_not() { [[ $(the_keeper) == [0-9]* && $(the_keeper) != "$1" ]]; }
 	$R ACL LOG RESET >/dev/null
 	a_life
 	assert_equal "$($R ACL LOG)" ""
-	for right in $(rule nf-portalocker | grep '^[+~&]'); do
+	# +wait is needed only behind Sentinels.
+	for right in $(rule nf-portalocker | grep '^[+~&]' | grep -vx +wait); do
 		mapfile -t words < <(rule nf-portalocker | grep -vxF -e "$right")
 		$R "${words[@]}" >/dev/null
 		$R SCRIPT FLUSH >/dev/null

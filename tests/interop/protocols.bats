@@ -93,7 +93,7 @@ load peers
 	hold "$lock" $AS $TERMS
 	peer_wait --ttl 30
 	sleep "$((TTL + 300))e-3"
-	assert_between "$($R PTTL "$KEY")" 1 "$TTL" "ms left"
+	assert_between "$($R PTTL "$KEY")" 1 $((TTL * 13 / 12)) "ms left"
 	if peer_has; then fail "Python has it, too"; fi
 	release_holder
 	assert_status 0

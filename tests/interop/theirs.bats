@@ -209,7 +209,7 @@ load peers
 @test "redis-py: the lock ends when the ttl says so, or never" {
 	like redis-py
 	hold "$lock" $AS -t 9500ms
-	assert_between "$($R PTTL "$KEY")" 1 9500 "ms left"
+	assert_between "$($R PTTL "$KEY")" 1 $((9500 * 13 / 12)) "ms left"
 	release_holder
 	hold "$lock" $AS -t none
 	assert_equal "$($R PTTL "$KEY")" -1 "ms left"

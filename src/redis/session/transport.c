@@ -132,10 +132,10 @@ open_addresses(struct transport *t, int *error)
  * resolved now, or not promptly.
  */
 static enum result
-find_addresses(struct transport *t, const char **why)
+find_addresses(struct transport *t)
 {
 	struct addresses *a = &t->locator->addresses;
-	enum result r = addresses_update(a, t->locator->server, why);
+	enum result r = addresses_update(a, t->locator->server);
 
 	if (a->list.count > 0)
 		t->until =
@@ -145,7 +145,10 @@ find_addresses(struct transport *t, const char **why)
 	t->addresses = a->list;
 	if (t->addresses.count > 0)
 		return RESULT_OK;
-	return r == RESULT_PENDING ? RESULT_TIMEOUT : r;
+	/* The lookup may be older than this attempt. */
+	if (t->deadline - a->lookup_began > t->budget)
+		t->budget = t->deadline - a->lookup_began;
+	return a->error != NULL ? RESULT_BROKEN : RESULT_TIMEOUT;
 }
 
 /* Somebody who wants locks in files may forget the word "file:". */
@@ -177,17 +180,19 @@ timed_out(const struct transport *t, struct failure *f)
 	return RESULT_BROKEN;
 }
 
-/* Say why there is no connection: ERROR (errno), or else the text WHY. */
+/* Say why there is no connection: ERROR (errno), or else that of the lookup. */
 static enum result
-explain(const struct url *server, int error, const char *why, struct failure *f)
+explain(const struct locator *locator, int error, struct failure *f)
 {
+	const struct url *server = locator->server;
+	const char *why = locator->addresses.error;
 	/* Not the network's fault: another attempt would fail as well. */
 	bool ours = error == EMFILE || error == ENFILE || error == ENOMEM ||
 		    error == ENOBUFS;
 
 	if (error == ECONNREFUSED && is_directory(server->path))
 		why = "it is a directory (locks in files need file: before it)";
-	else if (error != 0)
+	else if (error != 0 || why == NULL)
 		why = strerror(error);
 	/* "Connection refused" in the middle of a sentence. */
 	failure_set(f, ours ? STATUS_OS : STATUS_UNAVAILABLE,
@@ -201,11 +206,10 @@ static enum result
 open_socket(struct transport *t, struct failure *f)
 {
 	enum result r = RESULT_OK;
-	const char *why = "unknown error";
 	int error = 0;
 
 	if (t->addresses.count == 0)
-		r = find_addresses(t, &why);
+		r = find_addresses(t);
 	if (r == RESULT_OK)
 		r = open_addresses(t, &error);
 	if (r == RESULT_PENDING)
@@ -213,7 +217,7 @@ open_socket(struct transport *t, struct failure *f)
 	if (r != RESULT_OK)
 		return r == RESULT_TIMEOUT
 			   ? timed_out(t, f)
-			   : explain(t->locator->server, error, why, f);
+			   : explain(t->locator, error, f);
 	t->stage = TRANSPORT_CONNECTED;
 	t->budget = t->deadline - deadline_now();
 	return RESULT_OK;
@@ -257,7 +261,7 @@ begin(struct transport *t, struct locator *locator, int64_t deadline,
 	t->security.version = NULL;
 	if (locator->server->tls) {
 		/* The name is looked up while OpenSSL starts. */
-		(void)find_addresses(t, &(const char *){ NULL });
+		(void)find_addresses(t);
 		t->tls = tls_new(locator, f);
 	}
 	t->opening = !locator->server->tls || t->tls != NULL;

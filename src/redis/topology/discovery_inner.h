@@ -41,7 +41,7 @@ struct asked {
 	const char *words[3];
 	bool address_only;  /* it is being asked GET-MASTER-ADDR-BY-NAME ... */
 	bool restricted;    /* ... since SENTINEL MASTER is not permitted */
-	bool outdated; /* its answer in this round was discarded */
+	bool outdated;	    /* its answer in this round was discarded */
 	bool late;	    /* it has yet to answer in an earlier round */
 	int64_t skip_until; /* it is not waited for before this */
 	int64_t promoting_at; /* when it last reported a promotion */
@@ -79,8 +79,8 @@ enum result discovery_step_sentinel(const struct discovery *d, struct asked *a,
 /* Copy the master's address from its REPLY into A.  False if it has none. */
 bool discovery_read_address(struct asked *a, const struct reply *reply);
 /*
- * Before the vote: drop the answers from an outdated configuration.  Returns how
- * many this round has had.
+ * Before the vote: drop the answers from an outdated configuration.  Returns
+ * how many this round has had.
  */
 int discovery_discard_outdated(struct discovery *d);
 /*

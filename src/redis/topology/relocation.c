@@ -41,10 +41,9 @@ bool
 relocation_step(struct session *s)
 {
 	struct addresses *addresses = &s->locator->addresses;
-	const char *why;
 	bool moved = false;
 
-	(void)addresses_update(addresses, s->locator->server, &why);
+	(void)addresses_update(addresses, s->locator->server);
 	s->check_name_at = addresses_update_at(addresses);
 	if (!addresses_contain(addresses, transport_peer(&s->transport))) {
 		struct reply *hello = nullptr;

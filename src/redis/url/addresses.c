@@ -77,8 +77,7 @@ is_fresh(struct addresses *a, const struct url *server, int64_t now)
 }
 
 enum result
-addresses_update(
-    struct addresses *a, const struct url *server, const char **why)
+addresses_update(struct addresses *a, const struct url *server)
 {
 	int64_t now = deadline_now();
 
@@ -91,12 +90,13 @@ addresses_update(
 	}
 
 	/* A name that keeps failing must not prolong a timeout for ever. */
-	bool is_first = a->list.count == 0 && a->failures == 0;
+	bool is_first = a->list.count == 0 && a->error == nullptr;
 	struct resolve_list list;
-	enum result result = resolve_url(&a->lookup, server, &list, why);
+	const char *why;
+	enum result result = resolve_url(&a->lookup, server, &list, &why);
 
 	if (result == RESULT_BROKEN) {
-		a->failures++;
+		a->error = why;
 		a->fresh_until = now + a->lifetime_ns;
 		return result;
 	}
@@ -129,7 +129,7 @@ addresses_switch(struct addresses *a, const struct url *server)
 
 	addresses_cancel(a);
 	a->list.count = 0;
-	a->failures = 0;
+	a->error = nullptr;
 	if (answer != nullptr)
 		adopt(a, &answer->list);
 }

@@ -33,16 +33,15 @@ struct addresses {
 	int64_t fresh_until;	  /* DEADLINE_NEVER: the server has no name */
 	struct resolve_helper lookup;
 	int64_t lookup_began;
-	unsigned failures; /* of lookups for this server */
+	const char *error; /* a static text, once a lookup has failed */
 };
 
 /*
  * Take the result of the lookup, or begin one if the list is empty or no longer
  * fresh.  This never waits.  RESULT_PENDING: call again when lookup.fd is
- * readable.  RESULT_BROKEN: the lookup has failed, and *WHY is a static text.
+ * readable.  RESULT_BROKEN: the lookup has failed.
  */
-enum result addresses_update(
-    struct addresses *a, const struct url *server, const char **why);
+enum result addresses_update(struct addresses *a, const struct url *server);
 /* When addresses_update() has work, for a caller that cannot poll lookup.fd. */
 int64_t addresses_update_at(const struct addresses *a);
 /* Make the next addresses_update() look the name up. */

@@ -427,6 +427,6 @@ second_busy() { [[ $($RS PING 2>&1) == *BUSY* ]]; }
 }
 
 @test "an answer that no script of ours gives" {
-	listen sh -c 'head -c 1 >/dev/null; printf "+OK\r\n*1\r\n\$5\r\nhello\r\n"; sleep 0.3'
-	fails 69 unknown-answer text=hello -- -t 30s --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
+	listen sh -c 'head -c 1 >/dev/null; printf "+OK\r\n+OK\r\n*1\r\n\$5\r\nhello\r\n"; sleep 0.3'
+	fails 69 unknown-answer text=hello -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
 }

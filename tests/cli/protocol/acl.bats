@@ -173,6 +173,7 @@ each_is_needed() {
 	for right in $(rights_of "$user"); do
 		case $right in
 		'+publish' | '+pubsub|numsub' | '+client|setname' | +lpush | +ltrim) continue ;;
+		+wait) continue ;; # faults/sentinel needs it
 		'&'*) [ "$user" = nf-run ] || continue ;;
 		esac
 		grant "$user" "$right"
@@ -311,9 +312,9 @@ history_life() {
 @test "the line for run has every command that the scripts call, and no other" {
 	local asked
 	asked=$(sed 's/--.*//' "$HERE"/build/lua/{acquire,renew,release,reset}.lua | grep -o "call('[A-Z]*'" | tr -d "('" | sed 's/^call//' | tr '[:upper:]' '[:lower:]' | sort -u)
-	assert_equal "$(rights_of nf-run | sed -n 's/^+\([a-z]*\).*/\1/p' | grep -vxE 'eval|evalsha|subscribe|client')" \
+	assert_equal "$(rights_of nf-run | sed -n 's/^+\([a-z]*\).*/\1/p' | grep -vxE 'eval|evalsha|subscribe|wait|client')" \
 		"$(rights_of nf-run | sed -n 's/^+\([a-z]*\).*/\1/p' | grep -xF "$asked")"
-	assert_equal "$(rights_of nf-run | grep -cE '^[+]')" $(($(wc -l <<<"$asked") + 4))
+	assert_equal "$(rights_of nf-run | grep -cE '^[+]')" $(($(wc -l <<<"$asked") + 5))
 }
 
 @test "rights whose lack is not told cost convenience only" {

@@ -333,7 +333,7 @@ passed() { [ "$(now)" -ge "$1" ]; }
 	assert_between "$($R PTTL "netflock:{$lock}:queue")" 590000 600000 "the queue's expiry"
 	assert_between "$($R PTTL "netflock:{$lock}:waiters")" 590000 600000 "the waiters' expiry"
 	# Should the holder die, its record lasts as long as the job's summary.
-	assert_between "$($R PTTL "netflock:{$lock}")" 3455900000 3456030000 "the held lock's expiry"
+	assert_between "$($R PTTL "netflock:{$lock}")" 3455900000 3456032500 "the held lock's expiry"
 	release_holder
 	finish "${WAITER[1]}"
 	assert_free

@@ -77,8 +77,9 @@ static const struct right {
 	{ "+ltrim", RUN | TAKING, RUN, { "LTRIM", KEY, "none", "none" } },
 	{ "+lrange", STATUS | HISTORY, STATUS | HISTORY,
 	    { "LRANGE", KEY, "0", "0" } },
-	{ "+publish", RUN | TAKING, 0, { "PUBLISH", CHANNEL, "" } },
-	{ "+pubsub|numsub", SHOWN, 0, { "PUBSUB", "NUMSUB", CHANNEL } },
+	/* Without these, a flush causes an overlap (rules.md: a recall). */
+	{ "+publish", RUN | TAKING, RUN, { "PUBLISH", CHANNEL, "" } },
+	{ "+pubsub|numsub", SHOWN, RUN, { "PUBSUB", "NUMSUB", CHANNEL } },
 	{ "+client|setname", ALL, 0, { "CLIENT", "SETNAME", "netflock" } },
 	{ "+asking", ALL | ON_CLUSTER, 0, { "ASKING" } },
 	{ "+cluster|slots", LISTING | ON_CLUSTER, LISTING,

@@ -525,11 +525,21 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	assert_finding run problem lacks-rights user=jobs rights='+hset +subscribe' grant=@grant rules='+hset +subscribe'
 	assert_finding status ok
 	assert_finding reset warning lacks-rights user=jobs rights=+hset grant=@grant rules=+hset
-	$R ACL SETUSER jobs +hset +subscribe -publish >/dev/null
+	$R ACL SETUSER jobs +hset +subscribe -client >/dev/null
 	as jobs
 	assert_status 0
-	assert_finding run warning lacks-good-rights user=jobs rights=+publish grant=@grant rules=+publish
-	assert_finding status ok
+	assert_finding run warning lacks-good-rights user=jobs rights='+client|setname' grant=@grant rules="'+client|setname'"
+}
+
+@test "rights: a user that cannot recall or be recalled has a problem" {
+	local rule
+	needs_setting acl-pubsub-default
+	for rule in resetchannels -subscribe -publish -pubsub; do
+		$R ACL SETUSER jobs on '>PASSWORD' resetkeys '~netflock:*' allchannels +@all "$rule" >/dev/null
+		as jobs
+		assert_status 1
+		assert_finding run problem lacks-rights user=jobs grant=@grant
+	done
 }
 
 # bats test_tags=long

@@ -849,11 +849,11 @@ each_missing_right_is_named_for_the_subcommands_that_use_it(void **state)
 		    .commands = "SET DEL PEXPIRE HSET HDEL ZADD ZREM" },
 		{ .use = "N----", .commands = "ZRANK ZSCORE SUBSCRIBE" },
 		{ .use = "N-oo-", .commands = "LPUSH LTRIM" },
-		{ .use = "o-oo-", .commands = "PUBLISH" },
+		{ .use = "N-oo-", .commands = "PUBLISH" },
 		{ .use = "-N-NN", .commands = "SCAN CLUSTER|SLOTS" },
 		{ .use = "-o-oo", .commands = "CLUSTER|NODES" },
 		{ .use = "-N--N", .commands = "LRANGE" },
-		{ .use = "oooo-", .commands = "PUBSUB|NUMSUB" },
+		{ .use = "Nooo-", .commands = "PUBSUB|NUMSUB" },
 		{ .use = "ooooo", .commands = "CLIENT|SETNAME ASKING" },
 	};
 	char commands[64], *rest, *command;
@@ -919,7 +919,7 @@ a_right_that_could_not_be_tried_is_only_in_the_advice(void **state)
 	answer("EVAL LPUSH", NO_COMMAND("eval"));
 	run_is(DOCTOR_PROBLEM, "user 'ops' lacks +eval", GRANT("+eval +lpush"));
 	answer("LPUSH PUBLISH", NO_COMMAND("eval"));
-	run_is(DOCTOR_WARNING, "user 'ops' lacks +publish, which is optional",
+	run_is(DOCTOR_PROBLEM, "user 'ops' lacks +publish",
 	    GRANT("+lpush +publish"));
 	answer("PUBLISH SUBSCRIBE", NO_COMMAND("it"));
 	run_is(DOCTOR_PROBLEM, "user 'ops' lacks +publish +subscribe",

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 """The claim of a due time (protocol.md, "The schedule")."""
 
+import itertools
+
 from harness import TTL, equal, key_of, refused, test
 
 KEY = key_of('a') + ':freed:#schedule'
@@ -114,6 +116,19 @@ def _(w):
     equal(acquire(w.party('new', 'a', 'b'), schedule(60000), 'x,')[0], 'claimed')
     equal(acquire(w.party('new', 'a', 'b'), schedule(60000), 'x,old,')[0], 'held')
     equal(acquire(w.party('old', 'a', 'b'), schedule(60000))[0], 'claimed')
+
+
+@test('schedule: a count of abandoned attempts covers the earlier ids of its series, and no other')
+def _(w):
+    cases = (('x00000007', '#2', 'held'), ('xfffffff0', '#25', 'held'), ('x00000006', '#2', 'claimed'),
+             ('x0000000a', '#2', 'claimed'), ('y00000008', '#2', 'claimed'))
+    for (id, count, word), (limit, others) in itertools.product(cases, ((1, 0), (0, 0), (0, 3))):
+        w.do('FLUSHALL')
+        for i in range(others):
+            w.party(f'other{i}', limit=0).held()
+        acquire(w.party(id, limit=limit), schedule(60000))
+        equal(acquire(w.party('x00000009', limit=limit), schedule(60000), count)[0], word)
+        equal([holder for holder, _ in w.holders() if 'other' not in holder], [id if word != 'held' else 'x00000009'])
 
 
 @test('schedule: ten minutes ahead of the clock is allowed, and no more')

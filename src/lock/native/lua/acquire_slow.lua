@@ -48,15 +48,19 @@ end
 
 -- Release what the earlier attempts of this client got (rules.md: abandoned attempts).
 local function release_abandoned(ctx, request)
-  for id in request.abandoned:gmatch('[^,]+') do
-    for _, key in ipairs(KEYS) do
-      local own = holders.find(ctx:lock(key), id)
+  local abandoned = require('queue/abandoned')
+  for _, key in ipairs(KEYS) do
+    for _, id in ipairs(abandoned.candidates(request, ctx:lock(key))) do
+      local own = abandoned.includes(request, id) and holders.find(ctx:lock(key), id)
       if holders.lasts(own) then
         end_lease(own, record.VACANT, 0)
         ctx.changed[key] = true
       end
     end
-    if request.call then require('schedule/calls').withdraw(request.call, id) end
+  end
+  local job = request.call and request.call.job
+  for _, claim in ipairs(job and {job.last, job.before} or {}) do
+    if abandoned.includes(request, claim.id) then require('schedule/calls').withdraw(request.call, claim.id) end
   end
 end
 
@@ -146,7 +150,7 @@ return function(locks, request)
     local foreign = parts.foreign(key)
     if foreign then return foreign end
   end
-  release_abandoned(ctx, request)
+  if request.abandoned ~= '' then release_abandoned(ctx, request) end
   local own = granted(locks, request)
   local done = (not own or own.state == record.GRANTED) and unnecessary(request)
   -- An ancestor's claim must not make this a silent skip.

@@ -670,21 +670,30 @@ TEST(an_unanswered_attempt_is_withdrawn_and_named_by_the_next)
 	assert_watches("0 in 30");
 	n->requests->answer = "OK";
 	exchange(SUBSCRIBE, "OK");
-	exchange(ACQUIRE(" 9 K '' '' '' '' ID,"), "TIMEOUT");
+	exchange(ACQUIRE(" 9 K '' '' '' '' #1"), "TIMEOUT");
 	assert_int_equal(proceed(), RESULT_TIMEOUT);
 	assert_int_equal(n->requests->deadline, clock_now + 3000 * MS);
 	assert_string_not_equal(n->id, first);
-	assert_memory_equal(n->abandoned, first, TOKEN_SIZE - 1);
 	exchange("goodbye: " LEAVE, "OK");
-	ask(LOCK_TRY, ACQUIRE(" '' '' '' '' '' '' ID,ID, '' first"), "[busy 0]",
+	ask(LOCK_TRY, ACQUIRE(" '' '' '' '' '' '' #2 '' first"), "[busy 0]",
 	    RESULT_BUSY);
-	ask(LOCK_TRY, ACQUIRE_ONCE, "BROKEN", RESULT_BROKEN);
-	ask(LOCK_TRY, ACQUIRE_ONCE, HELD, RESULT_OK);
-	/* The list stops growing when it is full. */
-	for (int i = 0; i < 40; i++)
-		assert_int_equal(lock_start_over(&n->lock, NULL), 0);
-	assert_int_equal(strlen(n->abandoned), 31 * TOKEN_SIZE);
+	/* A request of those attempts may still arrive after an answer. */
+	ask(LOCK_TRY, ACQUIRE(" '' '' '' '' '' '' #2 '' first"), HELD,
+	    RESULT_OK);
+	assert_int_equal(lock_start_over(&n->lock, NULL), 0);
 	assert_true(netflock_confirms(n));
+}
+
+TEST(the_ids_of_one_call_count_up_and_are_its_random_tokens)
+{
+	open_lock(NULL);
+	strcpy(n->id, "0123456789abcdef01234567fffffff0");
+	for (int i = 0; i < 42; i++)
+		assert_int_equal(lock_start_over(&n->lock, NULL), 0);
+	assert_string_equal(n->id, "0123456789abcdef012345670000001a");
+	assert_string_equal(n->lock.token, n->id);
+	ask(LOCK_TRY, ACQUIRE(" '' '' '' '' '' '' #42 '' first"), HELD,
+	    RESULT_OK);
 }
 
 TEST(leaving_connects_only_if_the_server_may_have_something)

@@ -24,7 +24,7 @@ here       := $(call quote,$(CURDIR))
 recursive  := $(if $(findstring n,$(firstword -$(MAKEFLAGS))),,+)
 make        = $(MAKE)
 B          := build$(if $(VARIANT),/$(VARIANT))
-OPS        := acquire renew release reset pause roster enlist inspect migrate \
+OPS        := acquire renew release reset pause roster enlist inspect recall migrate \
               key_acquire key_renew key_release key_inspect key_peek portalocker_look
 
 # "prefix" is the GNU spelling of PREFIX.  It counts only on the command line, where PREFIX outranks it.

@@ -148,13 +148,18 @@ class Lock:
         while (sent := now()) < self.stop:
             try:
                 if sent >= due:
-                    word = self._request("renew", self.fence, "-")[0]
+                    word, *rest = self._request("renew", self.fence, "-")
                     if word != b"ok":
                         return self._move_stop(now(), f"the server answered {word.decode()}")
                     self._move_stop(sent + self.usable, self.why)
                     due = sent + self.interval
+                    if rest[2:3] == [0]:  # The server does not see our subscription.
+                        self.messages.reset()
                 self._subscribe()
-                if message := self._listen(min(due, now() + PAUSE), b"revoked", b"displaced"):
+                message = self._listen(min(due, now() + PAUSE), b"revoked", b"displaced", b"free")
+                if message == b"free forgotten":
+                    due = 0
+                elif message and not message.startswith(b"free"):
                     return self._move_stop(now(), message.decode(errors="replace"))
             except redis.RedisError:
                 self.messages.reset()

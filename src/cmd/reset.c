@@ -72,6 +72,20 @@ say_not_held(struct reset *reset, const struct snapshot *lock)
 	return CMD_NO;
 }
 
+/* A live holder that the server has forgotten would otherwise come back. */
+static enum result
+inspect_or_recall(struct operator *server, const char *name,
+    struct snapshot *lock, struct failure *f)
+{
+	enum result result = operator_inspect(server, name, 0, lock, f);
+
+	if (result != RESULT_OK || lock->holder_count > 0 ||
+	    !operator_recall(server, name))
+		return result;
+	snapshot_free(lock);
+	return operator_inspect(server, name, 0, lock, f);
+}
+
 /* Returns the exit status for this name; F has it, too, if the server failed. */
 static int
 reset_name(struct reset *reset, const char *name, struct failure *f)
@@ -81,7 +95,7 @@ reset_name(struct reset *reset, const char *name, struct failure *f)
 	int status = STATUS_OK;
 	enum result result = RESULT_OK;
 
-	if (operator_inspect(&r->server, name, 0, &lock, f) != RESULT_OK) {
+	if (inspect_or_recall(&r->server, name, &lock, f) != RESULT_OK) {
 		/* An ACL for the jobs of a crontab does not cover its name. */
 		if (f->status != STATUS_REFUSED || !report_crontab(reset, name))
 			return f->status;

@@ -55,11 +55,9 @@ static int
 find(struct lookup *l)
 {
 	struct failure f = { .status = STATUS_INTERNAL };
-	int status = query_open(&l->server, &l->query);
 
-	if (status != STATUS_OK)
-		return status;
-	l->server.token = l->token;
+	snapshot_free(&l->lock);
+	l->holder = NULL;
 	l->asked = deadline_now();
 	if (operator_inspect(&l->server, l->name, 0, &l->lock, &f) != RESULT_OK)
 		return cmd_fail(l->name, &f);
@@ -90,6 +88,22 @@ is_held(const struct lookup *l)
 	deadline_terms(&left, deadline_min(l->holder->lease_ms, CENTURY_MS), -1,
 	    -1);
 	return deadline_now() < deadline_lease(&left, l->asked);
+}
+
+/* Its keeper may be alive, although the server has no lease for it. */
+static int
+find_or_recall(struct lookup *l)
+{
+	int status = query_open(&l->server, &l->query);
+
+	if (status != STATUS_OK)
+		return status;
+	l->server.token = l->token;
+	status = find(l);
+	if (status != STATUS_OK ||
+	    (l->holder != NULL && l->holder->state != SNAPSHOT_COOLING))
+		return status;
+	return operator_recall(&l->server, l->name) ? find(l) : STATUS_OK;
 }
 
 /* Say why it is not held by this token. */
@@ -126,7 +140,7 @@ look_up(const struct options *o, int (*act)(struct lookup *l))
 	int status;
 
 	cmd_ignore_write_signals();
-	status = find(&l);
+	status = find_or_recall(&l);
 	if (status == STATUS_OK)
 		status = act(&l);
 	snapshot_free(&l.lock);

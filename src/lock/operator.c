@@ -119,6 +119,15 @@ operator_inspect(struct operator *a, const char *name, int waiters,
 	return result;
 }
 
+bool
+operator_recall(struct operator *a, const char *name)
+{
+	if (a->backend->operator->recall == NULL)
+		return false;
+	a->backend->operator->recall(a, name);
+	return true;
+}
+
 enum result
 operator_history(struct operator *a, const char *name,
     struct snapshot_runs *runs, struct failure *f)

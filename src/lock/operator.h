@@ -79,6 +79,13 @@ bool operator_sleep(
 enum result operator_inspect(struct operator *a, const char *name, int waiters,
     struct snapshot *in, struct failure *f);
 
+/*
+ * Let live holders of NAME restore leases that the server has forgotten, or that
+ * have expired, for about one I/O timeout at most (rules.md: a recall).  Returns
+ * whether to inspect the lock again.
+ */
+bool operator_recall(struct operator *a, const char *name);
+
 /* The last runs of NAME; snapshot_runs_free(RUNS) if it was OK. */
 enum result operator_history(struct operator *a, const char *name,
     struct snapshot_runs *runs, struct failure *f);
@@ -198,6 +205,8 @@ struct lock_operator {
 	void (*close)(struct operator *);
 	enum result (*inspect)(struct operator *, const char *name, int waiters,
 	    struct snapshot *, struct failure *);
+	/* NULL: its holders cannot be recalled. */
+	void (*recall)(struct operator *, const char *name);
 	enum result (*history)(struct operator *, const char *name,
 	    struct snapshot_runs *, struct failure *);
 	enum result (*reset)(struct operator *, struct operator_removal *,

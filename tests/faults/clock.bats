@@ -14,6 +14,7 @@ setup() {
 	step 0
 }
 renewing() { [ -n "$($R PUBSUB CHANNELS 'netflock:*')" ]; }
+lock_is_stopping() { [[ $(lock_text) =~ ^2\ r\ [0-9]+\ [0-9]+\ 1\  ]]; }
 beat() {
 	background "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/beat" -t "$BEATS"
 	wait_for_file "$BEATS"
@@ -26,6 +27,27 @@ beat() {
 	wait_until holder_said restored
 	release_holder
 	assert_status 0
+	step 0
+}
+
+@test "the server's clock jumps past the lease of a holder that answers: it keeps the lock, also while it stops after a reset" {
+	local job
+	terms 600000 60000 "$(stretch 2000)"
+	background "$NETFLOCK" $TERMS "$lock" -- sh -c 'trap ": >$0.term" TERM; until [ -e "$0" ]; do sleep 0.05; done' "$BEATS"
+	job=$PID
+	wait_until renewing
+	step 700000
+	try -n $TERMS "$lock" -- true
+	assert_status 75
+	netflock reset "$lock"
+	wait_for_file "$BEATS.term"
+	wait_until lock_is_stopping
+	step 1400000
+	try -n $TERMS "$lock" -- true
+	assert_status 75
+	touch "$BEATS"
+	finish "$job"
+	assert_status 76
 	step 0
 }
 

@@ -1,10 +1,11 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=protocol,connection,releases
-# A call that finds no record of a lock lets its holders restore it first (rules.md: a recall).
+# A call that finds no lease lets its holders restore it first (rules.md: a recall).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
 load ../cli/common
 load ../cli/process
+load ../cli/proxy
 load ../cli/rights
 load ../cli/several
 load ../interop/released
@@ -140,6 +141,62 @@ waited() {
 		finish
 		netflock "$lock" -- true
 	done
+}
+
+@test "held, renew and release find a script's lease after a flush, and the lock is free afterwards" {
+	local options token command
+	while read -r command options; do
+		token=$(netflock acquire $LONG --pid $$ $options "$lock" 2>/dev/null </dev/null)
+		wait_until have_renewed
+		flush
+		try "$command" --io-timeout "${IO}ms" "$lock" "$token"
+		assert_equal "$status" 0 "$command with '$options': $stderr"
+		[ "$command" = release ] || netflock release "$lock" "$token"
+		wait_until subscriptions_are 0
+		try -n "$lock" -- true
+		assert_status 0
+	done <<-END
+		held
+		renew --with other
+		release --token chosen
+		release -s
+	END
+}
+
+@test "a recall makes no wrong token valid, and a subscriber that does not answer only delays the refusal" {
+	hold_idle
+	flush
+	try release --io-timeout "${IO}ms" "$lock" wrong
+	assert_status 1
+	release_holder
+	assert_status 0
+	subscribe
+	flush
+	try held --io-timeout "$(stretch 200)ms" "$lock" wrong
+	assert_status 1
+	kill "$PID"
+	finish
+}
+
+@test "a reset reaches a holder that the server has forgotten" {
+	hold_idle
+	flush
+	try reset --io-timeout "${IO}ms" "$lock"
+	assert_status 0
+	finish "$HOLDER"
+	assert_status 76
+}
+
+@test "a holder subscribes again if the server has lost its subscription without a word" {
+	# The proxy confirms the first subscription itself, and so must answer what precedes it.
+	proxy client:1+:say=+OK type:1:say=+none $'subscribe:1:say=*1\r\n+subscribe'
+	hold "$lock" -u "$PROXY" -t "$(lasting 3000)ms"
+	wait_until subscriptions_are 1
+	assert_equal "$(asked subscribe)" 2 subscriptions
+	release_holder
+	assert_equal "$status:$(holder_stderr)" 0:
+	proxy_end
+	finish "$PROXY_PID"
 }
 
 @test "a call that waits after a flush runs when the holder has ended" {

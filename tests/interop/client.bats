@@ -123,6 +123,15 @@ subscribers_are() { [ "$($R PUBSUB NUMSUB "netflock:{$lock}" | tail -1)" = "$1" 
 	assert_turns holder waiter
 }
 
+@test "a holder restores its lock when it is recalled" {
+	python_holds hold
+	$R FLUSHDB
+	try -n $TERMS "$lock" -- true
+	assert_status 75
+	kill -KILL "$PID"
+	finish
+}
+
 @test "netflock status shows the client, and netflock reset stops it" {
 	USER=ann python_holds hold
 	try status "$lock"

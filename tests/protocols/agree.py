@@ -23,7 +23,7 @@ from harness import (HERE, OPERATIONS, Record, Server, Tail,  # noqa: E402
 KEY = key_of('x')
 QUEUE, WAITERS = KEY + ':queue', KEY + ':waiters'
 TTL, SILENCE, ASK, HOLD, COOL = 20000, 5000, 30000, 8000, 9000
-RETURN = 12000
+RETURN, RECALL = 12000, 2000
 CLIENTS = 3
 LENGTH = 24
 
@@ -33,7 +33,7 @@ class Model:
 
     def __init__(self):
         self.sub, self.gone = set(), {}
-        self.place, self.note = {}, {}
+        self.place, self.note, self.recalled = {}, {}, 0
         self.lose_lock()
 
     # What it can lose, and an older state.
@@ -61,6 +61,20 @@ class Model:
         return (self.ends <= self.now or self.state in ('ended', 'nobody')) \
             and self.kept <= self.now
 
+    def recall(self):
+        if ('', 'free forgotten') not in self.messages:
+            self.messages.append(('', 'free forgotten'))
+
+    def available(self):
+        """More than the model: a subscribed holder is recalled when its lease has expired."""
+        if not self.free() or self.state != 'held' or self.owner not in self.sub:
+            return self.free()
+        if self.recalled < self.ends:
+            self.recalled = self.now + RECALL
+            self.recall()
+        self.awaited = self.recalled
+        return self.recalled <= self.now
+
     def lasts(self, who):
         """Nothing but time has ended WHO's lease."""
         return self.owner == who and (
@@ -68,7 +82,7 @@ class Model:
             or self.state == 'revoked' and self.ends > self.now)
 
     def change(self):
-        till = max(self.ends, self.kept)
+        till = max(self.ends, self.kept, self.awaited)
         return min(ASK, till - self.now) if till > self.now else ASK
 
     def remember(self):
@@ -119,13 +133,15 @@ class Model:
             self.fence -= 1
         else:
             return False
+        if self.state != 'held back' or self.ends <= self.now:
+            self.recall()
         self.state, self.owner, self.text = 'held back', '-', True
         self.ends, self.kept = max(self.ends, self.now + hold), 0
         self.waited, self.held_for = max(fence, waited), self.ends - self.now
         return True
 
     def its_turn(self, t, knew):
-        return self.free() and self.first() in (None, t) \
+        return self.available() and self.first() in (None, t) \
             and not self.doubt(knew)
 
     def grant(self, t, state, ms, cool):
@@ -143,7 +159,7 @@ class Model:
             self.grant(t, 'pending', SILENCE, 0)
             self.tell(t, 'granted %d' % self.fence)
             t, quiet = self.first(), False
-        if not t and quiet and self.free():
+        if not t and quiet and self.available():
             self.messages.append(('', 'free'))
         elif t and t != self.asker and not self.note[t]['blank']:
             self.tell(t, 'head %d' % self.change())
@@ -179,7 +195,7 @@ class Model:
 
     def acquire(self, t, a):
         waits = a['order'] is not None
-        if not waits and self.free() and not self.place and self.owner != t and not any(a['knew']):
+        if not waits and not self.place and self.owner != t and not any(a['knew']) and self.available():
             self.grant(t, 'held', TTL, a['cool'])
             return 'held', self.fence
         self.asker = t
@@ -294,7 +310,7 @@ class Model:
 
     def act(self, op, us, who, a):
         self.us, self.now = us, us // 1000
-        self.asker, self.changed, self.messages = None, False, []
+        self.asker, self.changed, self.messages, self.awaited = None, False, [], 0
         return getattr(self, op)(who, a)
 
     def lock(self):

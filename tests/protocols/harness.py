@@ -25,7 +25,7 @@ from tap import Tap  # noqa: E402,F401
 
 SOURCES = os.path.join(HERE, '..', '..', 'src')
 OPERATIONS = ('acquire', 'renew', 'release', 'reset', 'pause', 'roster', 'enlist',
-              'inspect', 'migrate')
+              'inspect', 'recall', 'migrate')
 PATIENCE = 10  # seconds: a script that never ends is a failure, not a hang
 START_US = 1_700_000_000_000_000
 

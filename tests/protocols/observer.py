@@ -14,6 +14,8 @@ from simulated import ANY, GRACE, HOLD, IO, ONCE, RENEW, TTL
 SILENCE = 5000
 # How long the lock may be nobody's if all do what they should.
 BRISK = 1000
+# rules.md: an expired lease
+RECALL = 2000
 
 Lease = collections.namedtuple('Lease', 'state fence ends kept slot')
 
@@ -30,6 +32,7 @@ class Lock:
     def __init__(self, text, holders, leases, line, now):
         self.line = dict(zip(line[::2], map(int, line[1::2])))
         self.leases = {}
+        self.expired = []
         self.back = False
         self.last = (0, 0)
         if not text or text.split(' ', 6)[5] == '-':
@@ -51,6 +54,8 @@ class Lock:
         if lease.kept > now and lease.state != 'p' or (
                 lease.ends > now and lease.state in 'hpr?'):
             self.leases[id] = lease
+        elif lease.state == 'h':
+            self.expired.append(id)
 
 
 class Observer:
@@ -436,6 +441,8 @@ class Observer:
         most = BRISK + 2 * IO * bool(self.sim.opt['late'])
         if silent:
             most += SILENCE * (len(silent) + 1)
+        if any(self.sim.owners[id].subscribed for n in c.names for id in self.locks[n].expired):
+            most += RECALL
         if c in silent or lost:
             most = max(most, 32000)
         kind = 'himself' if c in silent else 'loss' if lost else \

@@ -272,8 +272,8 @@ class Client:
             self.lose(word)
         elif word == 'released' and self.script:
             self.ends = 0
-        elif word == 'granted':
-            # By a server that went back to when we were waiting.
+        elif word == 'granted' or message == 'free forgotten':
+            # A grant is by a server that went back to when we were waiting.
             self.next_renewal = 0
 
     def renew(self):

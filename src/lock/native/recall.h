@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * How long a single try waits for holders that the server has forgotten, and
- * how often it asks meanwhile (rules.md: a recall).
+ * How long a single try, or an operator, waits for holders that it has
+ * recalled, and how often it asks meanwhile (rules.md: a recall).
  *
  * Steps of use: recall_start() for each try; recall_step() for each of
  * its requests; recall_next() after each reply "recalled".

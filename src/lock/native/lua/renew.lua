@@ -25,12 +25,20 @@ local renewal = {
   tail = tail, fence = fence, ends = clock.now + length, slot = tonumber(ARGV[3] or ''), schedule = ARGV[7],
   stopping = ARGV[4] == '1',  -- the work runs on although it was told to stop
 }
+
+-- REPLY, with whether this server sees the holder's subscription (rules.md: a checked subscription).
+local function with_subscription(reply)
+  local count = reply[1] == 'ok' and require('lease/subscribers').count(KEYS[1] .. ':' .. tail.id)
+  if count then reply[4] = math.min(count, 1) end
+  return reply
+end
+
 if is_part then return require('lease/renew_split').one(renewal) end
 local locks, foreign = store.read_all()
 if foreign then return foreign end
 if not holds_all(locks, tail.id, fence) then
   if require('storage/resharding').refusal() then return require('lease/renew_split').all(renewal) end
-  return require('renew_slow')(locks, renewal)
+  return with_subscription(require('renew_slow')(locks, renewal))
 end
 local left = math.huge
 for _, lock in ipairs(locks) do
@@ -39,4 +47,4 @@ for _, lock in ipairs(locks) do
   if lock.ends < renewal.ends then lock.ends, lock.tail = renewal.ends, tail end
   store.write(lock)
 end
-return {'ok', left, 0}
+return with_subscription({'ok', left, 0})

@@ -696,6 +696,28 @@ TEST(the_ids_of_one_call_count_up_and_are_its_random_tokens)
 	    RESULT_OK);
 }
 
+TEST(a_subscription_that_the_server_does_not_see_ends_unless_it_is_new)
+{
+	static const struct {
+		const char *answer;
+		int64_t age_ms;
+		bool stays;
+	} rows[] = {
+		{ "[ok 5 0 0]", .age_ms = 1500 },
+		{ "[ok 5 0 0]", .age_ms = 1499, .stays = true },
+		{ "[ok 5 0 1]", .age_ms = 1500, .stays = true },
+		{ "[ok 5 0]", .age_ms = 1500, .stays = true },
+	};
+
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		hold(NULL);
+		ask(LOCK_LISTEN, SUBSCRIBE, "OK", RESULT_OK);
+		clock_now += rows[i].age_ms * MS;
+		ask(LOCK_RENEW, NULL, rows[i].answer, RESULT_OK);
+		assert_int_equal(out.subscribed, rows[i].stays);
+	}
+}
+
 TEST(leaving_connects_only_if_the_server_may_have_something)
 {
 	static const struct {

@@ -32,13 +32,13 @@ struct answer {
 	enum result result;
 	enum lock_loss loss;
 	int takes, left; /* 0: the server does not say what is left */
-	bool unsettled, restored, unsubscribed;
+	bool unsettled, restored, unsubscribed, recalled;
 	const char *warning;
 };
 
 struct row {
 	const char *name;
-	bool outlasts, patient, confirms, advisory;
+	bool outlasts, warns, confirms, advisory;
 	int start, cancel; /* 0: at 75, and at 1500 */
 	int message, wake; /* the backend has something to read; or 0 */
 	struct answer renewals[REPLIES], listens[REPLIES];
@@ -142,6 +142,7 @@ step(struct lock *lock, struct lock_outcome *out)
 	t.session.unsettled = t.reply.unsettled;
 	out->loss = t.reply.loss;
 	out->restored = t.reply.restored;
+	out->recalled = t.reply.recalled;
 	out->subscribed = !t.reply.unsubscribed;
 	out->warning = t.reply.warning;
 	out->server_left_ms = t.reply.left != 0 ? t.reply.left : -1;
@@ -179,7 +180,7 @@ prepare(const struct row *row)
 	deadline_cell_init(&t.lease, &t.lock.want.terms, AT(END_MS));
 	t.lease.advisory = row->advisory;
 	t.renewal = renewal_new(&t.lock, &t.lease,
-	    &(struct plan_policy){ .stop_timeout = row->patient }, NULL, NULL);
+	    &(struct plan_policy){ .warn_only = row->warns }, NULL, NULL);
 	assert_non_null(t.renewal);
 	if (row->confirms)
 		renewal_confirm_resets(t.renewal);
@@ -332,7 +333,6 @@ TEST(a_failed_renewal_is_repeated_with_growing_pauses)
 
 static const struct row losses[] = {
 	{ .name = "gone",
-	    .patient = true,
 	    .renewals = { GONE },
 	    .requests = FIRST,
 	    .news = "note: loss lost (why)" },
@@ -341,18 +341,19 @@ static const struct row losses[] = {
 		.loss = LOCK_LOSS_RELEASED } },
 	    .requests = FIRST,
 	    .news = "note: returned lost (why)" },
-	{ .name = "reset",
+	{ .name = "reset, with --on-lost warn",
+	    .warns = true,
 	    .advisory = true,
 	    .renewals = { RESET },
 	    .requests = FIRST,
 	    .news = "note: loss reset (why)" },
 	{ .name = "a notification",
+	    .warns = true,
 	    .message = 1000,
 	    .listens = { OK, RESET },
 	    .requests = FIRST ", listen 1000",
 	    .news = "note: loss reset (why)" },
-	{ .name = "renewed for --stop-timeout",
-	    .patient = true,
+	{ .name = "renewed while the command stops",
 	    .cancel = 4000,
 	    .message = 1000,
 	    .renewals = { RESET },
@@ -361,12 +362,10 @@ static const struct row losses[] = {
 		FIRST ", renew! 75, listen! 1000, renew! 1000, renew! 4000",
 	    .news = "note: loss pending (why)" },
 	{ .name = "reset --now",
-	    .patient = true,
 	    .renewals = { RESET, RESET },
 	    .requests = FIRST ", renew! 75",
 	    .news = "note: loss pending (why)\nnote: loss reset (why)" },
 	{ .name = "an advisory lease is not restored after a reset",
-	    .patient = true,
 	    .advisory = true,
 	    .renewals = { RESET, GONE },
 	    .requests = FIRST ", renew! 75",
@@ -399,6 +398,25 @@ static const struct row losses[] = {
 TEST(a_loss_is_reported_once_and_by_its_kind)
 {
 	play(losses, COUNT(losses));
+}
+
+TEST(a_recall_causes_a_renewal_but_no_loop_of_restorations)
+{
+	static const struct row rows[] = {
+		{ .name = "at once",
+		    .message = 100,
+		    .listens = { OK, { .recalled = true } },
+		    .requests = FIRST ", listen 100, renew 100" },
+		{ .name = "a sharer that was just restored",
+		    .message = 100,
+		    .renewals = { { .restored = true } },
+		    .listens = { OK, { .recalled = true } },
+		    .requests = FIRST ", listen 100, renew 150",
+		    .news = "restored: the server had forgotten the lock; it "
+			    "is held again" },
+	};
+
+	play(rows, COUNT(rows));
 }
 
 TEST(a_subscription_is_kept_up_without_delaying_a_renewal)
@@ -474,7 +492,6 @@ TEST(survivors_keep_the_lock_until_its_lease_ends)
 		    .news = "note: keeping lost (why)" },
 		{ .name = "reset --now",
 		    .outlasts = true,
-		    .patient = true,
 		    .renewals = { RESET },
 		    .requests = "renew! 75",
 		    .news = "note: keeping reset (why)" },

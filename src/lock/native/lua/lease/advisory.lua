@@ -2,8 +2,6 @@
 -- A sharer whose work goes on without its lease, until a reset (rules.md: an advisory lease).  This
 -- replaces the rules of lost_lease.lua for it.  OWN is its record in LOCK, if it has one.
 
-local store = require('storage/store')
-
 local advisory = {}
 
 -- Only a release or a reset ends it.  Both leave the record, or else this key.
@@ -15,7 +13,7 @@ end
 function advisory.can_restore(ctx, lock, request, own)
   if not advisory.has_held(lock, request, own) then return false end
   if lock.sharing then return require('lease/sharers').has_room(ctx, lock, request.limit) end
-  return store.is_free(lock)
+  return not require('lease/leases').is_taken(lock)
 end
 
 -- Record RUN beside LOCK, which may have another holder.

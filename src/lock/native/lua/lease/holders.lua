@@ -20,7 +20,7 @@ end
 -- and the server may have lost renewals (rules.md: the highest fence).
 function holders.lasts(holder)
   return holder and (holder.state == record.HELD or holder.state == record.GRANTED
-    or holder.state == record.RESET and holder.ends > now)
+    or holder.state == record.RESET and (holder.ends > now or holder.kept == record.STOPPING))
 end
 
 function holders.may_run(holder)
@@ -31,7 +31,7 @@ end
 function holders.is_running(key, id)
   local lock = store.read(key)
   local holder = lock and holders.find(lock, id)
-  return holder and holders.may_run(holder) and holder.ends > now
+  return holder and holders.may_run(holder) and (holder.ends > now or require('lease/expiry').awaits(holder))
 end
 
 -- Whether the record OWN is the lease that RENEWAL (renew.lua) is for, and may be extended.
@@ -42,6 +42,7 @@ end
 
 -- Make the lease in OWN last at least as long as RENEWAL says.  The caller writes it.
 function holders.extend(own, renewal)
+  if own.state == record.RESET then own.kept = record.STOPPING end
   if own.ends >= renewal.ends then return end
   own.ends = renewal.ends
   if own.state ~= record.RESET then
@@ -52,8 +53,11 @@ function holders.extend(own, renewal)
   end
 end
 
--- Reserve LOCK for MS for its earlier holders, up to FENCE (rules.md: hold back).
+-- Reserve LOCK for MS for its earlier holders, up to FENCE (rules.md: hold back).  They are recalled,
+-- since one with a long lease may not renew within MS.
 function holders.hold_back(lock, ms, fence)
+  local was_held_back = lock.state == record.HELD_BACK and lock.ends > now
+  if not was_held_back then require('lease/subscribers').recall(lock) end
   fence = math.max(fence or tonumber(lock.fence), require('lease/grant').awaited_fence(lock))
   lock.ends = math.max(store.is_free(lock) and 0 or lock.ends, now + ms)
   lock.state, lock.kept = record.HELD_BACK, 0

@@ -14,10 +14,11 @@ local function shorten(holder)
   return true
 end
 
--- Whether the record of LOCK keeps everybody out, even after shorten().
+-- Whether the record of LOCK keeps everybody out, even after shorten(), or its holder is being recalled.
 local function is_taken(lock)
+  if store.is_released(lock) then return false end
   if not store.is_free(lock) then shorten(lock) end
-  return not store.is_free(lock)
+  return not store.is_free(lock) or require('lease/expiry').awaits(lock)
 end
 
 return {shorten = shorten, is_taken = is_taken}

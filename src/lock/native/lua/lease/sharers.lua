@@ -43,10 +43,12 @@ function sharers.remove_all(lock)
   redis.call('DEL', lock.key .. ':leases', lock.key .. ':holders')
 end
 
--- Forget all sharers, so that those after the fence LAST_EXCLUSIVE may come back.  The caller writes LOCK.
+-- Forget all sharers, and recall them: those after the fence LAST_EXCLUSIVE may come back.  The caller
+-- writes LOCK.
 function sharers.restart(lock, last_exclusive)
   sharers.remove_all(lock)
   lock.sharing = sharing.new(last_exclusive, math.max(clock.now_us, tonumber(lock.fence)) + 1)
+  require('lease/subscribers').recall(lock)
 end
 
 local function sharers_lost(lock)
@@ -65,6 +67,7 @@ local function expire(ctx, lock)
     local holder = holders.find(lock, id)
     -- The counts cannot be corrected without the record.
     if not holder then return sharers_lost(lock) end
+    if require('lease/expiry').awaits(holder) then break end
     local may_return = holders.lasts(holder)
     sharers.remove(lock, holder, may_return)
     if may_return then lock.sharing.complete_since = math.max(lock.sharing.complete_since, holder.fence + 1) end

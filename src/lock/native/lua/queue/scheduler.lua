@@ -41,20 +41,27 @@ function scheduler.has_room(ctx, lock, request)
   return not lock.sharing or require('lease/sharers').has_room(ctx, lock, request.limit)
 end
 
+-- Whether the holders of all locks of REQUEST leave room.  Each is examined, so that recalls run in parallel.
+local function fits(ctx, request)
+  local fits_all = true
+  for _, key in ipairs(request.keys) do
+    local lock = ctx:lock(key)
+    -- In this order, since counting the sharers may hold the lock back.
+    if not lock or not scheduler.has_room(ctx, lock, request) or leases.is_taken(lock) then fits_all = false end
+  end
+  return fits_all
+end
+
 -- Whether all locks of REQUEST admit it, with no live waiter ahead (rules.md: all names or none).
 function scheduler.is_next(ctx, request)
   if ctx.blocked[request.id] then return false end
   ctx.blocked[request.id] = true
+  if not fits(ctx, request) then return false end
   for i, key in ipairs(request.keys) do
-    local lock = ctx:lock(key)
-    -- In this order, since counting the sharers may hold the lock back.
-    if not lock or not scheduler.has_room(ctx, lock, request) or leases.is_taken(lock) then
-      return false
-    end
     local head = scheduler.head(ctx, key)
     if head and head.id ~= request.id then return false end
     if ctx.queue_budget <= 0 then return false end
-    if request.knew ~= '' and require('queue/knew').hold_back(lock, request, i) then return false end
+    if request.knew ~= '' and require('queue/knew').hold_back(ctx:lock(key), request, i) then return false end
   end
   ctx.blocked[request.id] = nil
   return true
@@ -70,6 +77,7 @@ function scheduler.next_change(ctx, waiter)
     if not lock then return 1 end
     local till = store.is_free(lock) and 0 or math.max(lock.ends, lock.kept)
     if till <= now and lock.sharing then till = parts.score(key .. ':leases', '0') end
+    till = math.max(till, lock.recall_ends or 0)
     if till > now then soonest = math.min(soonest, till - now) end
   end
   return soonest

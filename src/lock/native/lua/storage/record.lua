@@ -47,6 +47,8 @@ return {
   ENDED = 'e',  -- released after a run
   VACANT = 'n',  -- released without a run, or never held
   HELD_BACK = 'b',  -- reserved for a holder that the server has lost
+  -- A `kept` long past.  It tells a RESET lease that its holder has renewed from one that `reset --now` has ended.
+  STOPPING = 1,
   decode = decode,
   encode = encode,
 }

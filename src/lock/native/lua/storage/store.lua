@@ -61,4 +61,9 @@ local function is_free(lock)
   return (released or lock.ends <= now) and lock.kept <= now
 end
 
-return {read = read, read_all = read_all, write = write, is_free = is_free}
+-- Whether LOCK is free, and not merely because a lease has expired.
+local function is_released(lock)
+  return (lock.state == record.ENDED or lock.state == record.VACANT) and lock.kept <= now
+end
+
+return {read = read, read_all = read_all, write = write, is_free = is_free, is_released = is_released}

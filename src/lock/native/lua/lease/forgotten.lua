@@ -3,12 +3,7 @@
 -- argument RECALL of acquire.
 
 local record = require('storage/record')
-
--- The result of PUBLISH would also count a monitor's pattern subscription.
-local function count_subscribers(lock)
-  local reply = redis.pcall('PUBSUB', 'NUMSUB', lock.key)
-  return reply.err and 0 or reply[2]
-end
+local subscribers = require('lease/subscribers')
 
 -- Whether the first sharer that came back has held LOCK back for the others, and nobody else waits.
 local function awaits_sharers(lock)
@@ -19,10 +14,10 @@ end
 return function(lock, step)
   if lock.text and not awaits_sharers(lock) then return false end
   local restored = lock.text and redis.call('ZCARD', lock.key .. ':leases') or 0
-  local subscribers = step ~= 'last' and count_subscribers(lock) or 0
-  if subscribers > restored then
-    redis.pcall('PUBLISH', lock.key, 'free forgotten')
-    return true, subscribers > (tonumber(redis.pcall('ZCARD', lock.key .. ':queue')) or 0)
+  local count = step ~= 'last' and subscribers.count(lock.key) or 0
+  if count > restored then
+    subscribers.recall(lock)
+    return true, count > (tonumber(redis.pcall('ZCARD', lock.key .. ':queue')) or 0)
   end
   if lock.text then
     lock.state, lock.ends, lock.tail = record.VACANT, 0, require('storage/tail_writer').nobody()

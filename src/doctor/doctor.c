@@ -391,7 +391,8 @@ try_rights(struct visit *v)
 	}
 	for (size_t n = 0;
 	     doctor_rights_probe(&p, n, s->prefix, s->name, random); n++)
-		if (!p.for_cluster || doctor_is_cluster(&v->facts))
+		if ((!p.for_cluster || doctor_is_cluster(&v->facts)) &&
+		    (!p.for_sentinels || session_has_sentinels(v->session)))
 			doctor_rights_note(&v->rights, n, ask(v, p.words));
 	session_close(v->session);
 }

@@ -138,7 +138,7 @@ struct doctor_rights {
 /* A request that shows whether we have a right. */
 struct doctor_probe {
 	const char *words[8]; /* ends with NULL */
-	bool for_cluster;     /* other servers are not asked */
+	bool for_cluster, for_sentinels; /* other servers are not asked */
 	/* Of no lock, and of nobody else: "PREFIX:{NAME}:TOKEN". */
 	char key[LIMIT_PREFIX + LIMIT_NAME + sizeof(":{}:") + TOKEN_SIZE];
 };

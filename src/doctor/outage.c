@@ -69,8 +69,8 @@ doctor_judge_outage(const struct doctor_facts *facts, struct doctor_finding *f)
 		    failover->setting);
 	else if (failover->assumed && facts->sentinels)
 		snprintf(f->advice, sizeof(f->advice),
-		    "jobs can overlap in a planned failover: allow "
-		    "+sentinel|master on the Sentinels");
+		    "jobs can overlap in a planned failover, and stop if most "
+		    "Sentinels do: allow +sentinel|master on the Sentinels");
 	else
 		f->level = DOCTOR_OK;
 }

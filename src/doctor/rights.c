@@ -23,6 +23,7 @@
 #define TAKING (RESET | RESET_ALL)
 #define LISTING (STATUS | RESET_ALL | HISTORY)
 #define ON_CLUSTER 32U /* and nowhere else */
+#define BEHIND_SENTINELS 64U /* ditto */
 
 static const char *const commands[DOCTOR_COMMANDS] = { "run", "status",
 	"reset", "reset-all", "history" };
@@ -81,6 +82,8 @@ static const struct right {
 	{ "+publish", RUN | TAKING, RUN, { "PUBLISH", CHANNEL, "" } },
 	{ "+pubsub|numsub", SHOWN, RUN, { "PUBSUB", "NUMSUB", CHANNEL } },
 	{ "+client|setname", ALL, 0, { "CLIENT", "SETNAME", "netflock" } },
+	/* rules.md: a minority of Sentinels */
+	{ "+wait", RUN | BEHIND_SENTINELS, RUN, { "WAIT", "0", "1" } },
 	{ "+asking", ALL | ON_CLUSTER, 0, { "ASKING" } },
 	{ "+cluster|slots", LISTING | ON_CLUSTER, LISTING,
 	    { "CLUSTER", "SLOTS" } },
@@ -116,6 +119,7 @@ doctor_rights_probe(struct doctor_probe *p, size_t n, const char *prefix,
 		if (strcmp(*word, KEY) == 0 || strcmp(*word, CHANNEL) == 0)
 			*word = p->key;
 	p->for_cluster = (rights[n].of & ON_CLUSTER) != 0;
+	p->for_sentinels = (rights[n].of & BEHIND_SENTINELS) != 0;
 	return true;
 }
 

@@ -31,7 +31,7 @@ nothing_expires() { ! $R INFO keyspace | grep -q 'expires=[1-9]'; }
 # A holder renews as soon as it has subscribed, and that must not be what restores its lock.
 have_renewed() {
 	netflock status --json "$lock" |
-		jq -e '[.. | objects | select(.ttl_ms) | .held_ms + .lease_ms > .ttl_ms + 50] | length > 0 and all' >/dev/null
+		jq -e '[.. | objects | select(.ttl_ms) | .held_ms + .lease_ms > .ttl_ms * 13 / 12 + 50] | length > 0 and all' >/dev/null
 }
 hold_idle() {
 	hold "$lock" $LONG "$@"

@@ -7,6 +7,7 @@ load ../cli/common
 load ../cli/process
 load ../cli/several
 load ../cli/examples
+load ../cli/rights
 
 setup() {
 	common_setup
@@ -45,7 +46,16 @@ nobody_is_disturbed_without() {
 	assert_equal "$(holder_stderr)" ""
 }
 @test "the replicas and one Sentinel die or hang: nobody is disturbed, and a newcomer finds the master" { nobody_is_disturbed_without b c x; }
-@test "two of three Sentinels die or hang: nobody is disturbed, and a newcomer finds the master" { nobody_is_disturbed_without x y; }
+@test "two of three Sentinels die or hang: nobody is disturbed who has the manual's ACL line, and doctor insists on its +wait" {
+	local words
+	mapfile -t words < <(rule nf-run)
+	on a "${words[@]}" -wait >/dev/null
+	NETFLOCK_URL=${NETFLOCK_URL/\/\////nf-run:PASSWORD@}
+	try doctor
+	assert_output_line "problem +run: user 'nf-run' lacks \+wait;.*"
+	on a "${words[@]}" >/dev/null
+	nobody_is_disturbed_without x y
+}
 
 @test "two Sentinels and a replica are gone, as behind a partition: nothing starts, and the message says why" {
 	node_kill x

@@ -571,7 +571,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	as jobs
 	for word in run status reset-all; do
 		assert_equal "$(finding $word | sed 's/;.*//' | grep -o '+[a-z|]*' | sort | xargs)" \
-			"$(rule nf-$word | grep '^+' | grep -vx -e +eval -e +del | sort | xargs)" "$word"
+			"$(rule nf-$word | grep '^+' | grep -vx -e +eval -e +del -e +wait | sort | xargs)" "$word"
 	done
 	assert_equal "$($R DBSIZE)" 0 keys
 }

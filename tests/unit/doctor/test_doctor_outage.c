@@ -36,8 +36,9 @@ static const struct row {
 	    .assumed = true,
 	    .sentinels = true,
 	    .text = SURVIVES TAKES "5s (timeout 9, assumed)",
-	    .advice = "jobs can overlap in a planned failover: allow "
-		      "+sentinel|master on the Sentinels" },
+	    .advice =
+		"jobs can overlap in a planned failover, and stop if most "
+		"Sentinels do: allow +sentinel|master on the Sentinels" },
 };
 
 static void

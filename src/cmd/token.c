@@ -16,6 +16,7 @@
 #include "cmd/call/cmd.h"
 #include "cmd/print/print.h"
 #include "cmd/call/query.h"
+#include "lock/lease.h"
 #include "lock/operator.h"
 #include "options/options.h"
 
@@ -177,9 +178,14 @@ renew(struct lookup *l)
 		return cmd_fail(l->name, &f);
 	if (!extension.ours)
 		return refuse(l);
-	/* Nobody is to count on a lease that he did not get. */
+	/*
+	 * Nobody is to count on a lease that he did not get.  A keeper's lease is
+	 * longer than its ttl anyway (rules.md: a margin).
+	 */
 	if (!l->wanted.ttl_given && l->wanted.add_ms < 0 &&
-	    l->holder->lease_ms > extension.lease_ms)
+	    l->holder->kind != SNAPSHOT_COMMAND &&
+	    l->holder->kind != SNAPSHOT_SCRIPT &&
+	    l->holder->lease_ms > lease_with_slew_ms(extension.lease_ms))
 		message_say(MESSAGE_WARNING, l->name,
 		    "not extended: the lease ends in %s, as before; give renew "
 		    "the same --ttl as acquire",

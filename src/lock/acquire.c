@@ -488,6 +488,7 @@ lock_acquire(struct lock *lock, const struct lock_patience *patience,
 		if (result == RESULT_RETRY && !may_retry(&p))
 			result = out_of_time(&p);
 	} while (result == RESULT_RETRY);
+	addresses_cancel_all();
 	if (result == RESULT_OK && lock->session != NULL)
 		session_hold(lock->session);
 	if (result == RESULT_BUSY && out->holder.unavailable)

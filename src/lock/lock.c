@@ -231,7 +231,8 @@ release(struct lock *lock, const struct lock_run *run, int64_t deadline,
 		    (lock->backend->can & LOCK_HAS_MEMORY) == 0) {
 			out->warning = "it was gone at the second attempt, so "
 				       "it may have been lost";
-			return RESULT_OK;
+			result = RESULT_OK;
+			break;
 		}
 		repeated |= out->uncertain;
 		if (out->unsettled)
@@ -241,15 +242,17 @@ release(struct lock *lock, const struct lock_run *run, int64_t deadline,
 		if (result != RESULT_RETRY || now + backoff.delay >= deadline ||
 		    lock_sleep(lock, now + backoff_next(&backoff), false) ==
 			LOCK_SIGNALLED)
-			return result;
+			break;
 		/*
 		 * WAIT may outlast a shortened attempt, and that timeout would
 		 * hide that the master has released the lock.
 		 */
 		now = deadline_now();
 		if (out->unreplicated && now + lock->want.terms.io >= deadline)
-			return result;
+			break;
 	}
+	addresses_cancel_all();
+	return result;
 }
 
 enum result
@@ -285,9 +288,10 @@ lock_record(struct lock *lock, const struct lock_run *run, int64_t deadline)
 		previous = start;
 		call.deadline = deadline + (start - begin);
 		if (lock_do(lock, &call, &out) != RESULT_RETRY)
-			return;
+			break;
 		start = addresses_timeout_start(begin, lock->settings.lookup_ns);
 	} while (start > previous);
+	addresses_cancel_all();
 }
 
 bool

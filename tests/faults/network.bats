@@ -148,6 +148,15 @@ fails() {
 	fails 5300 unreachable "server~'db:6379': name not resolved.*" -- -w 5300ms -u redis://db
 }
 
+@test "a call that gives up during a lookup leaves no orphan" {
+	slow_names
+	run python3 -c 'import ctypes, os, subprocess, sys
+ctypes.CDLL(None).prctl(36, 1)  # PR_SET_CHILD_SUBREAPER
+print(subprocess.call(sys.argv[1:], stderr=subprocess.DEVNULL), open(f"/proc/self/task/{os.getpid()}/children").read())' \
+		"$NETFLOCK" -u redis://db --connect-timeout 200ms "$lock" -- true
+	assert_output "69 "
+}
+
 @test "the name server does not answer, and no timeout is set: 69 soon after the resolver has given up" {
 	silent_names
 	fails 11000 unreachable "server~'db\.example:6379': temporary failure.*" -- -u redis://db.example

@@ -15,6 +15,9 @@
 void
 client_begin(struct client *client, const struct crontab *c, int64_t minute)
 {
+	/* A loop, too, goes where the server's name leads now. */
+	client_disconnect(client);
+	client->began = deadline_now();
 	client->self = host_describe(c, client->call);
 	client->minute = minute;
 	client->roster.name = client->call->name;
@@ -46,6 +49,9 @@ open_server(struct client *client)
 	settings.with = defaults->lock.with;
 	settings.with_count = defaults->lock.with_count;
 	settings.globs = true;
+	/* A slow lookup must not delay each heartbeat: one per pass will do. */
+	settings.name_lifetime_ns =
+	    deadline_now() - client->began + HEARTBEAT_MS * DEADLINE_MS;
 	client->server =
 	    (struct operator){ .backend = defaults->server.backend };
 	if (operator_open(&client->server, &settings, NULL) == -1)
@@ -103,6 +109,7 @@ client_clone(const struct client *client)
 		.interrupt_fd = client->interrupt_fd,
 		.self = client->self,
 		.minute = client->minute,
+		.began = client->began,
 		.roster.name = client->roster.name };
 }
 

@@ -20,10 +20,11 @@ struct client {
 
 	struct roster_host self;
 	int64_t minute;		/* of the latest pass */
+	int64_t began;		/* the instant of its latest attempt */
 	struct roster roster;	/* as of the latest reply */
 	bool failed;		/* a request has; or it was interrupted */
 	struct failure failure; /* why, if its status is set */
-	struct operator server; /* stays connected while nothing starts */
+	struct operator server; /* connected until a job or a pass starts */
 	char pattern[LIMIT_NAME + sizeof("/*")]; /* for advice on permissions */
 	int64_t heartbeat_ms; /* the interval; 0: this host sends none */
 	int64_t heartbeat_at;

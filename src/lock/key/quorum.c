@@ -83,7 +83,7 @@ abandon(struct lock *lock)
 
 	quorum_ear_drop(&p->ear);
 	FOR_EACH_NODE (n, p) {
-		session_abandon(n->client.session);
+		session_close(n->client.session);
 		n->client.busy = false;
 	}
 }

@@ -97,8 +97,6 @@ void
 session_hold(struct session *s)
 {
 	locator_note_holding(s->locator);
-	/* A helper process must not become part of the job. */
-	addresses_cancel(&s->locator->addresses);
 }
 
 void
@@ -155,7 +153,8 @@ void
 session_abandon(struct session *s)
 {
 	session_close(s);
-	locator_close(s->locator);
+	if (s->locator->finder != NULL)
+		s->locator->finder->close(s->locator);
 }
 
 void

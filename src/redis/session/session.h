@@ -279,7 +279,7 @@ int64_t session_check_name_at(const struct session *s);
  * nothing: another process that has the descriptor, too, may go on with it.
  */
 void session_close(struct session *s);
-/* The same, and end a lookup and the connections to Sentinels, too. */
+/* The same, and close the connections to Sentinels, too. */
 void session_abandon(struct session *s);
 
 #endif

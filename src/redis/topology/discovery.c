@@ -55,7 +55,7 @@ discovery_close(struct locator *locator)
 
 	stop(locator);
 	for (int i = 0; d != NULL && i < d->count; i++) {
-		session_abandon(d->asked[i].session);
+		session_close(d->asked[i].session);
 		d->asked[i].late = false;
 	}
 }

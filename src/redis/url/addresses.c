@@ -17,7 +17,8 @@ struct answer {
 
 static struct {
 	int count;
-	int64_t waited_until; /* see addresses_timeout_start() */
+	int64_t waited_until;	      /* see addresses_timeout_start() */
+	struct addresses *looking_up; /* a list */
 	struct answer answers[ANSWERS_MAX];
 } process;
 
@@ -87,6 +88,8 @@ addresses_update(struct addresses *a, const struct url *server)
 		if (is_fresh(a, server, now))
 			return RESULT_OK;
 		a->lookup_began = now;
+		a->next = process.looking_up;
+		process.looking_up = a;
 	}
 
 	/* A name that keeps failing must not prolong a timeout for ever. */
@@ -95,6 +98,8 @@ addresses_update(struct addresses *a, const struct url *server)
 	const char *why;
 	enum result result = resolve_url(&a->lookup, server, &list, &why);
 
+	if (result != RESULT_PENDING)
+		addresses_cancel(a);
 	if (result == RESULT_BROKEN) {
 		a->error = why;
 		a->fresh_until = now + a->lifetime_ns;
@@ -137,7 +142,20 @@ addresses_switch(struct addresses *a, const struct url *server)
 void
 addresses_cancel(struct addresses *a)
 {
+	struct addresses **link = &process.looking_up;
+
+	while (*link != nullptr && *link != a)
+		link = &(*link)->next;
+	if (*link != nullptr)
+		*link = a->next;
 	resolve_stop(&a->lookup);
+}
+
+void
+addresses_cancel_all(void)
+{
+	while (process.looking_up != nullptr)
+		addresses_cancel(process.looking_up);
 }
 
 bool

@@ -33,7 +33,8 @@ struct addresses {
 	int64_t fresh_until;	  /* DEADLINE_NEVER: the server has no name */
 	struct resolve_helper lookup;
 	int64_t lookup_began;
-	const char *error; /* a static text, once a lookup has failed */
+	struct addresses *next; /* in the process's list of lookups */
+	const char *error;	/* a static text, once a lookup has failed */
 };
 
 /*
@@ -50,6 +51,11 @@ void addresses_expire(struct addresses *a);
 void addresses_switch(struct addresses *a, const struct url *server);
 /* End the lookup, and keep the list. */
 void addresses_cancel(struct addresses *a);
+/*
+ * End all lookups of the process.  Call this before it starts a job or exits:
+ * otherwise a helper process would become part of the job, or an orphan.
+ */
+void addresses_cancel_all(void);
 /* Whether there are none yet, but a lookup may still bring them. */
 bool addresses_are_awaited(const struct addresses *a);
 bool addresses_contain(

@@ -18,14 +18,6 @@ locator_init(struct locator *locator, const struct url *url,
 }
 
 void
-locator_close(struct locator *locator)
-{
-	addresses_cancel(&locator->addresses);
-	if (locator->finder != nullptr)
-		locator->finder->close(locator);
-}
-
-void
 locator_free(struct locator *locator)
 {
 	addresses_cancel(&locator->addresses);
@@ -34,30 +26,32 @@ locator_free(struct locator *locator)
 	free(locator->redirected);
 }
 
+static void
+switch_to(struct locator *locator, const struct url *server)
+{
+	locator->server = server;
+	locator->route = LOCATOR_DIRECT;
+	addresses_switch(&locator->addresses, server);
+	locator->changes++;
+	locator->generation++;
+}
+
 bool
 locator_needs_search(struct locator *locator)
 {
-	enum locator_state state = locator->state;
-
-	if (state == LOCATOR_KNOWN)
+	if (locator->state == LOCATOR_KNOWN)
 		return false;
 	if (locator->route != LOCATOR_DIRECT)
-		locator_found(locator, locator->url, false);
-	locator->state = state;
+		switch_to(locator, locator->url);
 	return locator->finder != nullptr;
 }
 
 void
 locator_found(struct locator *locator, const struct url *server, bool same)
 {
-	locator->server = server;
 	locator->state = LOCATOR_KNOWN;
-	locator->route = LOCATOR_DIRECT;
-	if (same)
-		return;
-	addresses_switch(&locator->addresses, server);
-	locator->changes++;
-	locator->generation++;
+	if (!same || server != locator->server)
+		switch_to(locator, server);
 }
 
 bool

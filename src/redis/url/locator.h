@@ -99,8 +99,6 @@ struct locator {
 /* LOCATOR is all zero.  An answer of the resolver is fresh for LIFETIME_NS. */
 void locator_init(struct locator *locator, const struct url *url,
     const struct locator_finder *finder, int64_t lifetime_ns);
-/* Close what it keeps open: a lookup, and the connections of the finder. */
-void locator_close(struct locator *locator);
 void locator_free(struct locator *locator);
 
 /*
@@ -125,7 +123,7 @@ bool locator_stop_asking(struct locator *locator);
  * out, or carried garbage.  Several sessions may report the same loss.
  */
 void locator_lost(struct locator *locator, unsigned generation);
-/* Any connection has failed: look the name up again, and rise to STATE. */
+/* Any connection has failed: rise to STATE, and look the name up again. */
 void locator_doubt(struct locator *locator, enum locator_state state);
 /* A reply on a connection of GENERATION says that this is the wrong server. */
 void locator_wrong_server(struct locator *locator, unsigned generation);

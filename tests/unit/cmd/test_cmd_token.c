@@ -133,8 +133,9 @@ static const struct scene renewals[] = {
 	{ .line = "renew --add 1ms a t1", ONE(), EXTENDS("20001 once") },
 	/* A millennium below the largest number. */
 	{ .line = "renew --add 5s a t1", ONE(.lease_ms = INT64_MAX), EXTENDS("9223340500854775807 once") },
-	{ .line = "renew a t1", ONE(.ttl_ms = -1, .lease_ms = 30000), EXTENDS("30000") },
-	{ .line = "renew a t1", ONE(.ttl_ms = -1, .lease_ms = HOUR), EXTENDS("30000"),
+	{ .line = "renew a t1", ONE(.kind = SNAPSHOT_PROGRAM, .ttl_ms = -1, .lease_ms = 32500), EXTENDS("30000") },
+	{ .line = "renew a t1", ONE(.kind = SNAPSHOT_SCRIPT, .ttl_ms = 30000, .lease_ms = 55000), EXTENDS("30000") },
+	{ .line = "renew a t1", ONE(.kind = SNAPSHOT_PROGRAM, .ttl_ms = -1, .lease_ms = HOUR), EXTENDS("30000"),
 	    .said = "a: not extended: the lease ends in 1h, as before; give renew the same --ttl as acquire" },
 	{ .line = "renew a t1", ONE(), .gone = true, EXTENDS("30000"), NOT_HELD },
 	{ .line = "renew a t1", ONE(), FAILS("extend"), EXTENDS("30000") },

@@ -131,7 +131,7 @@ preprocess = $(language) -D_FILE_OFFSET_BITS=64 -DNETFLOCK_VERSION='"$(VERSION)"
 	$(pkg_cflags)
 # Nothing unwinds the stack of the static program, which has no symbols either.
 compile = $(CC) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(fat) $(harden) -fPIE -pthread -ffile-prefix-map=$(here)=. -MMD -MP \
-	$(if $(static),-fno-asynchronous-unwind-tables)
+	$(if $(static),-fno-asynchronous-unwind-tables -ffunction-sections -fdata-sections)
 # To be put anywhere in memory costs a static program with OpenSSL in it a fifth more time at each start.
 link    = $(CC) $(CFLAGS) $(fat) $(harden) -pthread $(if $(static),-static -no-pie -s -Wl$(comma)--gc-sections,-pie) -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code \
 	-Wl,-O1,--hash-style=gnu,--as-needed $(LDFLAGS)

@@ -19,6 +19,7 @@ local parts = require('storage/parts')
 local queue = require('queue/queue')
 local record = require('storage/record')
 local requests = require('storage/requests')
+local subscribers = require('lease/subscribers')
 local tail_writer = require('storage/tail_writer')
 
 local MAX_LISTED, MAX_RUNS = 500, 1000
@@ -48,7 +49,7 @@ local function waiter_in(text)
 end
 
 local function subscribed(client)
-  return client and queue.subscribed(client) and 1 or 0
+  return client and subscribers.has(client) and 1 or 0
 end
 
 local function describe(list, client_in)

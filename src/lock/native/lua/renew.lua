@@ -28,8 +28,9 @@ local renewal = {
 
 -- REPLY, with whether this server sees the holder's subscription (rules.md: a checked subscription).
 local function with_subscription(reply)
-  local count = reply[1] == 'ok' and require('lease/subscribers').count(KEYS[1] .. ':' .. tail.id)
-  if count then reply[4] = math.min(count, 1) end
+  if reply[1] ~= 'ok' then return reply end
+  local is_subscribed = require('lease/subscribers').has({keys = KEYS, id = tail.id})
+  if is_subscribed ~= nil then reply[4] = is_subscribed and 1 or 0 end
   return reply
 end
 

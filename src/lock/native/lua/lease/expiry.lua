@@ -17,7 +17,7 @@ local expiry = {is_final = false, is_awaited = false}
 
 local function may_renew(holder)
   local client = holders.lasts(holder) and holder.state ~= record.GRANTED and requests.client(holder.tail, holder.key)
-  return client and (subscribers.count(client.keys[1] .. ':' .. client.id) or 0) > 0
+  return client and subscribers.has(client)
 end
 
 -- The end of the recall of HOLDER, which begins now if there was none; 0 if it cannot be made.

@@ -22,17 +22,12 @@ local function exclusive(lock, request, lease)
   history.archive(lock.key, previous, request.keep_history)
 end
 
--- The highest fence whose holder LOCK was held back for, or 0.  The tail's `hold` stores it.
-local function awaited_fence(lock)
-  return lock.state == record.HELD_BACK and lock.tail.hold or 0
-end
-
 -- The fence for REQUEST, or false if it would reach 2^53 (rules.md: numbers only rise).
 local function next_fence(request)
   local fence = clock.now_us
   for i = 1, #request.keys do
     local lock = store.read(request.keys[i])
-    local last = math.max(tonumber(lock.fence), awaited_fence(lock))
+    local last = math.max(tonumber(lock.fence), store.awaited_fence(lock))
     -- In Lua 5.4, an integer could wrap around.
     if last >= fence then fence = last + 1.0 end
   end
@@ -54,5 +49,4 @@ local function acquire(request)
   return {'held', fence, request.slot or 0}
 end
 
-return {kept = kept, exclusive = exclusive, awaited_fence = awaited_fence, next_fence = next_fence, all = all,
-  acquire = acquire}
+return {kept = kept, exclusive = exclusive, next_fence = next_fence, all = all, acquire = acquire}

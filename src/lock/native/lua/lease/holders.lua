@@ -58,7 +58,7 @@ end
 function holders.hold_back(lock, ms, fence)
   local was_held_back = lock.state == record.HELD_BACK and lock.ends > now
   if not was_held_back then require('lease/subscribers').recall(lock) end
-  fence = math.max(fence or tonumber(lock.fence), require('lease/grant').awaited_fence(lock))
+  fence = math.max(fence or tonumber(lock.fence), store.awaited_fence(lock))
   lock.ends = math.max(store.is_free(lock) and 0 or lock.ends, now + ms)
   lock.state, lock.kept = record.HELD_BACK, 0
   lock.tail = require('storage/tail_writer').new({ttl = lock.ends - now, hold = fence})

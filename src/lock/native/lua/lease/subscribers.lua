@@ -10,6 +10,16 @@ function subscribers.count(channel)
   if not reply.err then return reply[2] end
 end
 
+function subscribers.channel(client)
+  return client.keys[1] .. ':' .. client.id
+end
+
+-- Whether CLIENT is subscribed; nil if the user may not ask.
+function subscribers.has(client)
+  local count = subscribers.count(subscribers.channel(client))
+  return count and count > 0
+end
+
 -- Ask the holders of LOCK to renew, and its waiters to ask again, once per request.  Returns whether
 -- the message was sent.
 function subscribers.recall(lock)

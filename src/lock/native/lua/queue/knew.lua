@@ -3,7 +3,6 @@
 -- text in its `knew` has the `fence` of each key's latest holder, and when that lease `ends`.  All
 -- these holders renew within `hold` ms.
 
-local grant = require('lease/grant')
 local holders = require('lease/holders')
 local now = require('storage/clock').now
 local parts = require('storage/parts')
@@ -31,7 +30,7 @@ function knew.update(ctx, request)
     local lock, holder = ctx:lock(key), known[i] and known[i].fence and known[i] or {fence = '0', ends = '0'}
     local ends = lock.sharing and parts.score(key .. ':leases', '-1') or lock.ends
     local fence, known_fence = tonumber(lock.fence), tonumber(holder.fence)
-    local latest = math.max(fence, grant.awaited_fence(lock))
+    local latest = math.max(fence, store.awaited_fence(lock))
     local is_newer = fence > known_fence or fence == known_fence and ends > tonumber(holder.ends)
     if lock.sharing then
       known.hold = holders.RETURN_MS
@@ -56,7 +55,7 @@ function knew.hold_back(lock, waiter, i)
   local known = known_to(waiter)
   if not known[i] or not known[i].fence then return false end
   local fence, ends, stored_fence = tonumber(known[i].fence), tonumber(known[i].ends), tonumber(lock.fence)
-  local is_outdated = fence < stored_fence or fence <= grant.awaited_fence(lock)
+  local is_outdated = fence < stored_fence or fence <= store.awaited_fence(lock)
   local is_implausible = fence > (now + YEAR_MS) * 1000
   if is_outdated or is_implausible then return false end
   local lost_grant, lost_renewal = fence > stored_fence, lock.ends > 0 and ends > lock.ends

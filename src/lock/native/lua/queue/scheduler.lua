@@ -26,7 +26,7 @@ function scheduler.head(ctx, key)
     if not id then return nil end
     local queue = require('queue/queue')
     local waiter = queue.read(ctx, key, id)
-    if id == ctx.caller or waiter.due >= now and queue.subscribed(waiter) ~= false then
+    if id == ctx.caller or waiter.due >= now and require('lease/subscribers').has(waiter) ~= false then
       return waiter
     end
     if ctx.queue_budget <= 0 then return nil end

@@ -66,4 +66,10 @@ local function is_released(lock)
   return (lock.state == record.ENDED or lock.state == record.VACANT) and lock.kept <= now
 end
 
-return {read = read, read_all = read_all, write = write, is_free = is_free, is_released = is_released}
+-- The highest fence whose holder LOCK was held back for, or 0.  The tail's `hold` stores it.
+local function awaited_fence(lock)
+  return lock.state == record.HELD_BACK and lock.tail.hold or 0
+end
+
+return {read = read, read_all = read_all, write = write, is_free = is_free, is_released = is_released,
+  awaited_fence = awaited_fence}

@@ -41,6 +41,8 @@ lease_end() {
 	[[ ! $header =~ ^2\ [hpr]\ [0-9]+\ ([0-9]+)\  ]] || echo "${BASH_REMATCH[1]}"
 }
 boottime_ms() { echo $(($("$TOOLS/boottime") / 1000000)); }
+# When the ttl ends for its holder, in ms of CLOCK_BOOTTIME: the server's margin must excuse no lateness.
+holder_lease_end() { echo $(($("$TOOLS/boottime" "$(lease_end)") / 1000000 - TTL / 12)); }
 lease_is_not() { [ "$(lease_end)" != "$1" ]; }
 # Wait for a renewal: the next one is ttl/3 away.
 wait_for_renewal() { wait_until lease_is_not "$(lease_end)"; }
@@ -68,7 +70,7 @@ server_stop_under_lease() {
 	until
 		began=$(now)
 		$R CLIENT PAUSE "$pause" WRITE >/dev/null
-		LEASE_END=$(($("$TOOLS/boottime" "$(lease_end)") / 1000000))
+		LEASE_END=$(holder_lease_end)
 		server_stop
 		[ $(($(now) - began)) -lt "$pause" ]
 	do server_cont; done

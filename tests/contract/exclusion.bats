@@ -94,7 +94,7 @@ at_most_one_left() {
 	hold "$lock" $AS $TERMS
 	try run $AS $TERMS -w "$((TTL + 200))ms" "$lock" -- echo ran
 	assert_equal "$status $output" "75 "
-	if can lease; then assert_lease 1 "$TTL"; fi
+	if can lease; then assert_lease 1 $((TTL * 13 / 12)); fi
 	release_holder
 	assert_status 0
 	assert_equal "$(holder_stderr)" ""

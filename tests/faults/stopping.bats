@@ -181,7 +181,7 @@ time.sleep(100)' "$1"
 	wait_for_renewal
 	tree=$(process_tree "$(command_of)")
 	debug "$(keeper_of "$front")"
-	end=$(($("$TOOLS/boottime" "$(lease_end)") / 1000000))
+	end=$(holder_lease_end)
 	wait_until processes_gone $tree
 	finish "$front"
 	assert_status 76
@@ -203,7 +203,7 @@ time.sleep(100)' "$1"
 	tracer=$!
 	wait_until is_traced "$keeper"
 	wait_for_renewal
-	end=$(($("$TOOLS/boottime" "$(lease_end)") / 1000000))
+	end=$(holder_lease_end)
 	netflock reset -q --now "$lock"
 	wait_until processes_gone $tree
 	kill "$tracer" 2>/dev/null || :

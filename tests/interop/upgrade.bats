@@ -1,7 +1,8 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=docs,releases plain-only
-# Each row of the newest upgrade table in CHANGES.md, in its order, on a job that the last release has run.
+# The newest upgrade table in CHANGES.md, on jobs that the last release has run.  Its rows about Sentinels and DNS need
+# more machines, and are in faults/sentinel and faults/network.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031
 load ../cli/common
 load released
@@ -52,4 +53,22 @@ assert_step() {
 	finds 'netflock doctor --show-config' 'url .* environment REDIS_URL'
 	assert_in_table "$step"
 	assert_step "s/^/$step /" '0 ran'
+}
+
+@test "a user that cannot recall a holder gets both rights" {
+	local rights='+publish +pubsub|numsub'
+	$R ACL SETUSER jobs reset on nopass '~*' '&*' +@all -publish >/dev/null
+	write_job 'netflock doctor --user jobs >found' 'echo "$? $(grep -c "run: .*+publish" found)"'
+	REDISCLI_AUTH=any assert_results '0 0 1' '0 1 1'
+	# shellcheck disable=SC2086  # a list of words
+	$R ACL SETUSER jobs $rights >/dev/null
+	REDISCLI_AUTH=any assert_results '0 0 0' '0 0 0'
+	$R ACL DELUSER jobs >/dev/null
+}
+
+@test "a scheduled job whose lock must be free soon after its host's death gets a ttl" {
+	write_job 'netflock --schedule @daily $lock-$$ printenv NETFLOCK_TTL_MS'
+	assert_results '0 30000$' '0 300000$'
+	assert_in_table '--ttl 30s'
+	assert_step 's/--schedule/--ttl 30s &/' '0 30000$'
 }

@@ -135,7 +135,8 @@ def idle_death(fleet):
 
 
 def death_during_jobs(fleet):
-    """The job with --attempts starts again when its lease has expired.  The other one stays failed."""
+    """The job with --attempts starts again when its lease has expired.  The other one, whose lease is
+    longer, then stays failed."""
     fleet.start_server()
     fleet.deploy(crontab({"even": "*/2 * * * *", "retried": "15 3 * * *", "lost": "15 3 * * *"},
                          {"retried": "--attempts 3", "lost": ""}))
@@ -151,7 +152,9 @@ def death_during_jobs(fleet):
 
     wait_for(both_run, "both jobs run on the host that is to die")
     victim.kill()
-    fleet.run(at("03:16"))
+    fleet.run(at("03:20"))
+    fleet.health = None  # the lease ends in this minute
+    fleet.run(at("03:21"))
     fleet.health = 1
     fleet.run()
     fleet.expect_alarm("shop/lost")

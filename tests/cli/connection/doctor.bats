@@ -486,7 +486,8 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 @test "rights: each one of the manual's lines that is missing is named, with the line that gives it" {
 	local word right words bad=0 told grant message lacks=$BATS_TEST_TMPDIR/lacks
 	for word in $(subcommands_with_rights); do
-		for right in $(rule nf-$word | grep '^[+~&]'); do
+		# faults/sentinel has +wait, which is needed only there.
+		for right in $(rule nf-$word | grep '^[+~&]' | grep -vx +wait); do
 			mapfile -t words < <(rule nf-$word | grep -vxF -e "$right")
 			$R "${words[@]}" >/dev/null
 			as nf-$word

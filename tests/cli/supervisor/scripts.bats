@@ -613,7 +613,7 @@ no_room() {
 	victim=$(the_keeper)
 	: >"$CROWDED"
 	kill -KILL "$victim"
-	LEASE_END=$(($("$TOOLS/boottime" "$(lease_end)") / 1000000)) # nobody renews it any more
+	LEASE_END=$(holder_lease_end) # nobody renews it any more
 	finish
 	assert_status 137
 	netflock "$lock" -- true # the lease is over

@@ -4,6 +4,7 @@
 # The network drops, rejects, loses or goes away: the server is on the left side of it, and the client on the right one.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2314,SC2251,SC2086
 load ../cli/common
+load ../cli/clock
 load ../cli/process
 load ../cli/second
 load sides
@@ -367,6 +368,26 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	name_leads_to 10.9.0.2
 	finish "$HOLDER"
 	assert_status 76
+}
+
+@test "the name moves to another master: an idle loop makes its next pass there" {
+	has_roster() { [ "$($1 EXISTS "netflock:{$lock/}:freed:#roster")" = 1 ]; }
+	local CLOCKSHIM=$BATS_TEST_TMPDIR/clock
+	cd "$BATS_TEST_TMPDIR"
+	replica_beside
+	$RS REPLICAOF NO ONE >/dev/null
+	echo '@yearly true' >crontab
+	step 0
+	write_clock_wrapper shifted "$LOCAL" "$CLOCKSHIM"
+	background $IN_RIGHT --wd="$PWD" ./shifted -u redis://db --crontab crontab --loop "$lock"
+	wait_until has_roster "$R"
+	name_leads_to 10.9.0.2
+	let_pass 1500
+	step 60000
+	kill -WINCH "$PID"
+	wait_until has_roster "$RS"
+	kill "$PID"
+	finish
 }
 
 @test "the name leads to a replica, to a closed port, to a silent address or nowhere: the holder keeps its connection" {

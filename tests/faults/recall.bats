@@ -30,8 +30,9 @@ nothing_expires() { ! $R INFO keyspace | grep -q 'expires=[1-9]'; }
 
 # A holder renews as soon as it has subscribed, and that must not be what restores its lock.
 have_renewed() {
-	netflock status --json "$lock" |
-		jq -e '[.. | objects | select(.ttl_ms) | .held_ms + .lease_ms > .ttl_ms * 13 / 12 + 50] | length > 0 and all' >/dev/null
+	netflock status --json "$lock" | jq -e --argjson cluster_ms $((${NODE_TIMEOUT:-0} * 3 / 2)) \
+		'[.. | objects | select(.ttl_ms) | .held_ms + .lease_ms > .ttl_ms * 13 / 12 + $cluster_ms + 50] |
+			length > 0 and all' >/dev/null
 }
 hold_idle() {
 	hold "$lock" $LONG "$@"

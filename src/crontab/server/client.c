@@ -15,8 +15,11 @@
 void
 client_begin(struct client *client, const struct crontab *c, int64_t minute)
 {
+	const struct session *session = client->server.session;
+
 	/* A loop, too, goes where the server's name leads now. */
-	client_disconnect(client);
+	if (session != NULL && session_has_name(session))
+		client_disconnect(client);
 	client->began = deadline_now();
 	client->self = host_describe(c, client->call);
 	client->minute = minute;

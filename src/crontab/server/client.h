@@ -24,7 +24,7 @@ struct client {
 	struct roster roster;	/* as of the latest reply */
 	bool failed;		/* a request has; or it was interrupted */
 	struct failure failure; /* why, if its status is set */
-	struct operator server; /* connected until a job or a pass starts */
+	struct operator server; /* stays connected while nothing starts */
 	char pattern[LIMIT_NAME + sizeof("/*")]; /* for advice on permissions */
 	int64_t heartbeat_ms; /* the interval; 0: this host sends none */
 	int64_t heartbeat_at;

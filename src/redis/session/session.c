@@ -194,6 +194,12 @@ session_in_cluster(const struct session *s)
 }
 
 bool
+session_has_name(const struct session *s)
+{
+	return s->locator->addresses.list.looked_up_at != 0;
+}
+
+bool
 session_may_move(const struct session *s)
 {
 	return s->locator->finder != NULL || s->locator->cluster;

@@ -248,6 +248,8 @@ bool session_is_unsettled(const struct session *s);
 bool session_has_sentinels(const struct session *s);
 /* Whether the server is known to be a node of a cluster. */
 bool session_in_cluster(const struct session *s);
+/* Whether the server's address came from a lookup, and so may change. */
+bool session_has_name(const struct session *s);
 /* Whether other servers are known that can take the place of this one. */
 bool session_may_move(const struct session *s);
 /*

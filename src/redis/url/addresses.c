@@ -84,13 +84,13 @@ addresses_update(struct addresses *a, const struct url *server)
 
 	if (now - a->lookup_began >= ADDRESSES_LOOKUP_LIMIT)
 		addresses_cancel(a);
-	if (!is_looking_up(a)) {
-		if (is_fresh(a, server, now))
-			return RESULT_OK;
+
+	bool begins = !is_looking_up(a);
+
+	if (begins && is_fresh(a, server, now))
+		return RESULT_OK;
+	if (begins)
 		a->lookup_began = now;
-		a->next = process.looking_up;
-		process.looking_up = a;
-	}
 
 	/* A name that keeps failing must not prolong a timeout for ever. */
 	bool is_first = a->list.count == 0 && a->error == nullptr;
@@ -98,8 +98,12 @@ addresses_update(struct addresses *a, const struct url *server)
 	const char *why;
 	enum result result = resolve_url(&a->lookup, server, &list, &why);
 
-	if (result != RESULT_PENDING)
+	if (result != RESULT_PENDING) {
 		addresses_cancel(a);
+	} else if (begins) {
+		a->next = process.looking_up;
+		process.looking_up = a;
+	}
 	if (result == RESULT_BROKEN) {
 		a->error = why;
 		a->fresh_until = now + a->lifetime_ns;

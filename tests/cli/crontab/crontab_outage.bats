@@ -116,8 +116,11 @@ assert_ends_well() {
 	plain
 	TERMS='-t 100s' begin
 	wait_until eval '$R PUBSUB CHANNELS | grep -q shop/'
+	# A subscribed holder would be recalled.
+	$R ACL SETUSER default resetchannels
 	clock 03:17
 	hold "$lock"
+	$R ACL SETUSER default allchannels
 	open_gate
 	assert_ends_well
 	release_holder

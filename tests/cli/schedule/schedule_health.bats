@@ -131,7 +131,7 @@ assert_health() {
 	hold "$lock" --schedule "$NIGHTLY" --keep-summary 0 --min-hold 1h
 	kill_holder
 	assert_health ok
-	at '2026-03-02 03:17'
+	at '2026-03-02 03:22'
 	assert_health failed
 	try status --check
 	assert_output_matches "^$lock: failed: its last attempt vanished; "

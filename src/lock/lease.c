@@ -21,8 +21,7 @@ lease_server_ms(const struct lock_request *want)
 {
 	int64_t ttl_ms = want->terms.ttl / DEADLINE_MS;
 
-	/* Nobody counts such a lease, and its user expects it to end on time.
-	 */
+	/* Nobody counts such a lease, and it is expected to end on time. */
 	if (!want->renewed)
 		return ttl_ms;
 	return lease_with_slew_ms(ttl_ms) + want->cut_off_ms;

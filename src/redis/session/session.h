@@ -28,12 +28,12 @@
 #include "redis/session/reply.h"
 
 struct failure;
+struct locator_finder;
 struct pollfd;
 struct session;
 struct transport;
 struct url;
 struct url_login;
-struct locator_finder;
 
 struct session_settings {
 	const struct url *url;	 /* with the login; outlives the session */

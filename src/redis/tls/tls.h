@@ -25,11 +25,11 @@
 #include "base/error/result.h"
 
 struct failure;
-struct tls;
 struct locator;
+struct tls;
 
 /*
- * Prepare a connection to WHERE's server; WHERE stays the caller's.  Files that
+ * Prepare a connection to the server of LOCATOR, which is borrowed.  Files that
  * have changed are read again.  If they cannot be used, the last good ones are.
  * NULL with F set (STATUS_CONFIG, STATUS_OS) if there never were good ones.
  *

@@ -107,7 +107,7 @@ struct tls_calls {
 
 struct tls {
 	struct locator *locator;
-	unsigned generation;   /* of WHERE, when it was made */
+	unsigned generation;   /* of LOCATOR, when it was made */
 	const struct url *url; /* its own */
 	const char *name;      /* that the certificate must be for */
 	SSL *ssl;

@@ -16,9 +16,9 @@
 #include "redis/topology/sentinel.h"
 #include "redis/url/url.h"
 
+struct locator;
 struct reply;
 struct session;
-struct locator;
 
 /*
  * Only the Sentinel that leads a failover reports it, so after a majority the
@@ -88,8 +88,7 @@ int discovery_discard_outdated(struct discovery *d);
  * until the next round, or RETRY if there is no time for one.
  */
 enum result discovery_end_round(struct locator *locator, struct failure *f);
-/* Record in LOCATOR what the Sentinels report about the elected master of
- * EPOCH. */
+/* Record what the Sentinels report about the elected master of EPOCH. */
 void discovery_adopt(struct locator *locator, int64_t epoch);
 
 #endif

@@ -8,9 +8,8 @@
 struct session;
 
 struct failover {
-	int64_t outage_ms; /* at most; 0: no automatic failover is known */
-	int64_t
-	    cut_off_ms; /* for which a master that is cut off still renews */
+	int64_t outage_ms;   /* at most; 0: no automatic failover is known */
+	int64_t cut_off_ms;  /* for which an isolated master still renews */
 	const char *setting; /* of the servers, that it follows from ... */
 	int64_t setting_ms;  /* ... and its value */
 	bool assumed;	     /* the value is not readable: it is the default */

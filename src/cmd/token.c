@@ -179,8 +179,8 @@ renew(struct lookup *l)
 	if (!extension.ours)
 		return refuse(l);
 	/*
-	 * Nobody is to count on a lease that he did not get.  A keeper's lease is
-	 * longer than its ttl anyway (rules.md: a margin).
+	 * The caller must not count on a lease that it did not get.  A keeper's
+	 * lease is longer than its ttl anyway (rules.md: a margin).
 	 */
 	if (!l->wanted.ttl_given && l->wanted.add_ms < 0 &&
 	    l->holder->kind != SNAPSHOT_COMMAND &&

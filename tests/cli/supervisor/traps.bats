@@ -12,8 +12,12 @@ setup() {
 	export lock
 	# A second signal ends bash within its trap.
 	echo 'trap "sleep 0.6 && : >restarted" EXIT; : >ready; sleep 600; true' >backup
+	# It logs signals in the order of delivery.  A handler in %SIG has no mask, so the next signal could be logged first.
 	cat >counter <<-'EOF'
-		$SIG{$_} = sub { open my $log, ">>", "got"; print $log "$_[0]\n" } for qw(TERM INT HUP QUIT USR1);
+		use POSIX;
+		(my $all = POSIX::SigSet->new)->fillset;
+		my $action = POSIX::SigAction->new(sub { open my $log, ">>", "got"; print $log "$_[0]\n" }, $all);
+		sigaction $_, $action for SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1;
 		open my $file, ">", "ready";
 		select undef, undef, undef, 0.01 until -e "end";
 	EOF

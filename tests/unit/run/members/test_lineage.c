@@ -3,6 +3,7 @@
 /* Finding the real descendants and orphans of a process. */
 #include "run/members/lineage.h"
 
+#include <sched.h>
 #include <sys/resource.h>
 
 #include "support/test.h"
@@ -53,6 +54,30 @@ identify(pid_t pid)
 	return p;
 }
 
+/*
+ * Kill P, and return its state before it has had time to exit.  P must share
+ * our CPU: on another one it can be caught between the kernel's clearing of the
+ * pending signal and its setting of PF_SIGNALED, and then seems to run.
+ */
+static enum tree_state
+state_after_kill(const struct tree_process *p)
+{
+	cpu_set_t allowed;
+	cpu_set_t current = {};
+
+	CPU_SET((size_t)sched_getcpu(), &current);
+	assert_int_equal(sched_getaffinity(0, sizeof(allowed), &allowed), 0);
+	assert_int_equal(sched_setaffinity(0, sizeof(current), &current), 0);
+	assert_int_equal(
+	    sched_setaffinity(p->pid, sizeof(current), &current), 0);
+	kill(p->pid, SIGKILL);
+
+	enum tree_state state = tree_state_of(p);
+
+	assert_int_equal(sched_setaffinity(0, sizeof(allowed), &allowed), 0);
+	return state;
+}
+
 TEST(a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused)
 {
 	struct tree_process p = identify(subject_start(detach)), earlier = p;
@@ -65,8 +90,7 @@ TEST(a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused)
 	earlier.started--;
 	assert_false(tree_lives(&earlier) || tree_runs(&earlier));
 	assert_false(tree_lives(&(struct tree_process){ .pid = 0 }));
-	kill(p.pid, SIGKILL);
-	assert_int_equal(tree_state_of(&p), TREE_GONE);
+	assert_int_equal(state_after_kill(&p), TREE_GONE);
 	subject_kill(p.pid);
 	assert_false(tree_lives(&p));
 	subject_end(p.pid);

@@ -128,7 +128,7 @@ await_output(struct job *job, const struct plan_verdict *v)
 	int64_t limit = job->policy.max_runtime;
 
 	if (v->outcome == PLAN_ENDED && v->signal == 0 &&
-	    (job->page->received & INTERRUPT_REQUESTS) == 0)
+	    (job->page->received & SIGNAL_REQUESTS) == 0)
 		limit = limit > 0 ? v->started + limit : DEADLINE_NEVER;
 	else
 		limit = 0;

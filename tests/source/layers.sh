@@ -88,7 +88,7 @@ layers() {
 	echo 'run/descriptor  a lock that belongs to a file descriptor'
 	echo 'run/supervise   the front and the keeper: renewal, deadlines, signals'
 	echo 'run/workload    the processes under a lock: finding and stopping them'
-	echo 'run/members     which processes belong to a job'
+	echo 'run/members     which processes belong to a job, and what becomes of them'
 	echo 'doctor          whether a server is fit for locks, and we may use it'
 	echo 'lock/backends   the list of the lock protocols'
 	echo 'lock/native     the default protocol, and its Lua scripts'
@@ -136,7 +136,7 @@ across() {
 
 # What OBJECTS use besides the pure functions that a plan may call, and what compilers add.
 impure() {
-	uses "$@" | grep -vE ' (plan(_.*)?|overdue_.*|interrupt_.*|deadline_min|mem(cpy|move|set|cmp)|_GLOBAL_OFFSET_TABLE_)$' |
+	uses "$@" | grep -vE ' (plan(_.*)?|overdue_.*|ending_.*|fate_.*|deadline_min|mem(cpy|move|set|cmp)|_GLOBAL_OFFSET_TABLE_)$' |
 		grep -vE ' __(stack_chk|[a-z]*san|sanitizer|gcov|aeabi|(start|stop)_asan)_| __u?(div|mod|divmod)di[34]$' |
 		sed 's/^\([^ ]*\) /src\/\1.c uses /'
 }
@@ -206,7 +206,7 @@ check_run() {
 	local made
 	make_cycle options run
 	check "the plan is a pure function" "$(impure "$build"/obj/run/supervise/{plan*,overdue}.o 2>&1)"
-	check "so is the rule for a job's processes" "$(impure "$build"/obj/run/members/membership.o 2>&1)"
+	check "so is the rule for a job's processes" "$(impure "$build"/obj/run/members/{ending,fate,membership}.o 2>&1)"
 	check "the planner of a crontab is pure" \
 		"$(impure "$build"/obj/crontab/plan/{planner,due,role}.o 2>&1 |
 			grep -vE ' uses ((due|role|schedule)_.*|(name|text)_hash|crontab_schedule|host_ttl_ms|roster_find|strcmp)$')"

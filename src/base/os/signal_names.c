@@ -50,3 +50,9 @@ signal_name(int number)
 	snprintf(other, sizeof(other), "%d", number);
 	return other;
 }
+
+bool
+signal_is_stop(int number)
+{
+	return (SIGNAL_BIT(number) & SIGNAL_STOPS) != 0;
+}

@@ -3,11 +3,18 @@
 #ifndef SIGNAL_NAMES_H
 #define SIGNAL_NAMES_H
 
+#include <signal.h>
 #include <stdint.h>
 
 /* Signal NUMBER in a set that is a uint64_t; 0 for those of MIPS above 64. */
 #define SIGNAL_BIT(number) ((uint64_t)((number) <= 64) << (((number)-1) & 63))
 
+/* The stop signals.  HUP can also mean "reload", so it is no request. */
+#define SIGNAL_REQUESTS \
+	(SIGNAL_BIT(SIGTERM) | SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT))
+#define SIGNAL_STOPS (SIGNAL_REQUESTS | SIGNAL_BIT(SIGHUP))
+
+bool signal_is_stop(int number);
 /* Number of "TERM", "SIGTERM" or "15"; -1 if there is none. */
 int signal_number(const char *text);
 /* "TERM" for SIGTERM; a number as text for what has no name. */

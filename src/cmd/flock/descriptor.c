@@ -225,7 +225,7 @@ run_command(struct call *call)
 		marker_close(&job->fdlock.marker);
 	wstatus = launch_wait(&launch);
 	if (job->acquired == 0)
-		return interrupt_status(wstatus);
+		return ending_status(wstatus);
 	holders_report(&job->work, wstatus);
 	close(call->fd);
 	if (background_finish(job) == -1) {
@@ -233,7 +233,7 @@ run_command(struct call *call)
 		return status_unlike(
 		    STATUS_LOST, call->spec->waiting.conflict_status);
 	}
-	return interrupt_status(wstatus);
+	return ending_status(wstatus);
 }
 
 int

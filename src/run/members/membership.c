@@ -20,10 +20,10 @@ membership_decide(const struct membership_facts *f)
 		return MEMBERSHIP_DISMISSED;
 	if (is_or_follows(f, MEMBERSHIP_LEFT) || f->older)
 		return MEMBERSHIP_LEFT;
-	if (f->timed_out && !f->lingering) /* design.md: an inner timeout */
+	if (f->ending == ENDING_INNER_TIMEOUT) /* design.md: an inner timeout */
 		return f->regrouped ? MEMBERSHIP_DETACHED : MEMBERSHIP_LEFT;
 	/* A new process of a lingering job stems from a detached one. */
-	if (!detached && !f->lingering)
+	if (!detached && !ending_lingers(f->ending))
 		return MEMBERSHIP_ATTACHED;
 	return detached && f->orphan && f->undisturbed ? MEMBERSHIP_LEFT
 						       : MEMBERSHIP_DETACHED;

@@ -3,18 +3,22 @@
  * The rule by which a process belongs to a job (design.md: one rule).
  *
  * A process has detached if it has a session of its own or runs under nohup.
- * It leaves the job if its parent exits before any interruption.  After an
- * interruption, what has not detached is stopped, and what has detached but not
- * left keeps the lock.  Descendants follow their parent.
+ * It leaves the job if its parent exits before any interruption.  Descendants
+ * follow their parent.  fate.h says what becomes of each kind.
  */
 #ifndef MEMBERSHIP_H
 #define MEMBERSHIP_H
 
+#include "run/members/ending.h"
+
 enum membership {
-	MEMBERSHIP_ATTACHED, /* an interruption stops it */
-	MEMBERSHIP_DETACHED, /* it then runs on, and keeps the lock */
-	MEMBERSHIP_LEFT,     /* it then runs on without the lock */
-	MEMBERSHIP_DISMISSED /* it has left by "9>&- &": a loss spares it too */
+	MEMBERSHIP_ATTACHED,
+	MEMBERSHIP_DETACHED,
+	MEMBERSHIP_TIED, /* LEFT, but has the descriptor or a parent in the job
+			  */
+	MEMBERSHIP_LEFT, /* a daemon, or older than the lock */
+	MEMBERSHIP_DISMISSED, /* it has left by "9>&- &", and nothing ties it */
+	MEMBERSHIP_COUNT
 };
 
 struct membership_facts {
@@ -28,11 +32,10 @@ struct membership_facts {
 	bool dismissed;	  /* "&" has started it without the lock's descriptor */
 	bool undisturbed; /* it became an orphan before any interruption */
 	bool regrouped;	  /* as in struct tree_process */
-	/* Of the job: */
-	bool timed_out; /* it has just exited with the status of timeout(1) */
-	bool lingering; /* none of its attached processes is left */
+	enum ending ending; /* of the job */
 };
 
+/* Never MEMBERSHIP_TIED, which tree_membership() derives. */
 enum membership membership_decide(const struct membership_facts *facts);
 
 #endif

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/members/traits.h"
 
-#include <signal.h>
 #include <string.h>
 
 #include "base/os/signal_names.h"
@@ -33,4 +32,15 @@ bool
 traits_is_shell(const struct traits *t)
 {
 	return (t->caught & SIGNAL_BIT(SIGCHLD)) != 0;
+}
+
+uint64_t
+traits_traps(const struct traits *t)
+{
+	uint64_t traps = t->caught & SIGNAL_STOPS;
+
+	if (t->opaque)
+		return SIGNAL_STOPS;
+	/* Shells catch INT even without a trap. */
+	return traits_is_shell(t) && traps == SIGNAL_BIT(SIGINT) ? 0 : traps;
 }

@@ -21,5 +21,7 @@ bool traits_read(pid_t pid, struct traits *t);
 
 /* Whether T may be a shell: all of them handle SIGCHLD. */
 bool traits_is_shell(const struct traits *t);
+/* The stop signals on which T runs code of its own, as SIGNAL_BITs. */
+uint64_t traits_traps(const struct traits *t);
 
 #endif

@@ -157,10 +157,11 @@ tree_parent(struct tree *t, const struct tree_process *p)
 	return tree_lookup(t, p->parent);
 }
 
-bool
-tree_has_left(const struct tree_process *p)
+enum membership
+tree_membership(const struct tree_process *p)
 {
-	return p->membership >= MEMBERSHIP_LEFT;
+	return p->membership == MEMBERSHIP_LEFT && !p->outside
+	    ? MEMBERSHIP_TIED : p->membership;
 }
 
 bool
@@ -174,7 +175,8 @@ tree_is_outside(struct tree *t, const struct tree_process *p)
 	    (parent != NULL && !parent->outside))
 		return false;
 	/* After a loss little is judged.  An orphan's parent has exited. */
-	return tree_has_left(p) || (!p->judged && p->home != p->session);
+	return p->membership == MEMBERSHIP_LEFT ||
+	    (!p->judged && p->home != p->session);
 }
 
 bool

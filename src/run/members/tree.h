@@ -103,7 +103,8 @@ void tree_graft(struct tree *t, const struct tree_process *p,
 struct tree_process *tree_parent(struct tree *t, const struct tree_process *p);
 /* The same for process PID. */
 struct tree_process *tree_lookup(struct tree *t, pid_t pid);
-bool tree_has_left(const struct tree_process *p);
+/* P's membership, which is TIED in place of LEFT unless P is outside. */
+enum membership tree_membership(const struct tree_process *p);
 /* The value for P->outside, even if P was never judged.  Parents come first. */
 bool tree_is_outside(struct tree *t, const struct tree_process *p);
 /* True only if P's pid has not been reused.  This never waits for P. */

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "base/os/task.h"
-#include "run/supervise/interruption.h"
+#include "run/supervise/last_signal.h"
 #include "run/supervise/loop.h"
 #include "run/workload/published.h"
 
@@ -31,9 +31,9 @@ is_empty(const struct loop *l, bool open)
 	const struct plan keeper = page_plan(l->job.page);
 
 	return published_is_empty(l->job.work,
-	    (struct published_scope){
-		.sparing = keeper.cause <= PLAN_INTERRUPTED &&
-			   !keeper.policy->wait_all && !keeper.policy->kill_all,
+	    (struct published_scope){ .ending = keeper.cause <= PLAN_INTERRUPTED
+						    ? plan_interruption(&keeper)
+						    : ENDING_STOP_ALL,
 		.open = open,
 		.sentry = atomic_load(&l->job.page->sentry.pid) });
 }
@@ -47,7 +47,7 @@ examine_command(struct loop *l, struct plan_event *event)
 	event->ended = command_has_exited(w);
 	if (!event->ended)
 		return;
-	event->end = interruption_end(l, w->wstatus, 0);
+	event->end = last_signal_end_facts(l, w->wstatus, 0);
 	event->empty = is_empty(l, false);
 }
 
@@ -70,8 +70,9 @@ examine_background_job(struct loop *l, struct plan_event *event)
 	if (open)
 		event->end.wstatus = -1;
 	else
-		event->end = interruption_end(l, observer_status(&w->observer),
-		    l->job.page->sentry.received);
+		event->end =
+		    last_signal_end_facts(l, observer_status(&w->observer),
+			l->job.page->sentry.received);
 	/* The first keeper that hangs is replaced, whatever is left. */
 	event->empty = exited && l->plan.replaced_hung && is_empty(l, open);
 }

@@ -5,10 +5,11 @@
 #include <unistd.h>
 
 #include "base/os/proc.h"
+#include "base/os/signal_names.h"
 #include "base/os/title.h"
 #include "base/time/deadline.h"
-#include "run/members/interrupt.h"
 #include "run/members/moment.h"
+#include "run/members/traits.h"
 #include "run/members/tree.h"
 #include "run/workload/signals.h"
 
@@ -39,8 +40,7 @@ signals_whole_job(pid_t sender)
 void
 forward_note_own(struct forward *f, const struct signals_event *event)
 {
-	if (interrupt_is_stop_signal(event->number) &&
-	    !signals_whole_job(event->sender))
+	if (signal_is_stop(event->number) && !signals_whole_job(event->sender))
 		f->targeted_at[event->number] = deadline_now();
 }
 
@@ -62,7 +62,7 @@ forward_add(struct forward *f, int number, bool running)
 
 	if (f->count == FORWARD_MAX) /* the front's, while no command runs */
 		return;
-	if (running && interrupt_is_stop_signal(number) &&
+	if (running && signal_is_stop(number) &&
 	    atomic_load(&f->sentry->pid) > 0 && f->count < FORWARD_MAX - 1)
 		due += DELAY;
 	/* The signals keep their order, and none waits for an earlier one. */
@@ -85,7 +85,7 @@ reach_of(struct forward *f, struct forward_entry entry, pid_t command)
 	struct sentry *s = f->sentry;
 	int64_t at;
 
-	if (entry.postponed || !interrupt_is_stop_signal(entry.number))
+	if (entry.postponed || !signal_is_stop(entry.number))
 		return MISSED;
 	at = atomic_exchange(&s->received_at[entry.number], 0);
 	if (at <= entry.added - SKEW) {
@@ -107,7 +107,7 @@ seems_to_run_trap(pid_t command, struct forward_entry entry)
 	struct traits t;
 
 	return traits_read(command, &t) &&
-	       (interrupt_traps(&t) & SIGNAL_BIT(entry.number)) != 0 &&
+	       (traits_traps(&t) & SIGNAL_BIT(entry.number)) != 0 &&
 	       proc_awaited_children(command, stages, STAGES_MAX) > 0 &&
 	       tree_identify(stages[0], &child) &&
 	       moment_precedes(moment_at(entry.added - DELAY, 0), &child);

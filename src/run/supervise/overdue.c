@@ -46,17 +46,17 @@ kill_due_at(const struct plan *front, const struct plan_event *e)
 static int64_t
 end_due_at(const struct plan *front, const struct plan_event *e)
 {
-	enum interrupt_action action;
+	enum ending ending;
 
 	if (front->returned || e->keeper.stage >= PLAN_RELEASING)
 		return 0;
 	if (!e->ended || (e->keeper.stage == PLAN_LINGERING && !e->empty))
 		return DEADLINE_NEVER;
-	action = plan_end_action(front, e->end);
+	ending = plan_main_ending(front, e->end);
 	if (e->empty ||
-	    (action == INTERRUPT_LEAVE && e->keeper.cause == PLAN_NO_CAUSE))
+	    (ending == ENDING_NORMAL && e->keeper.cause == PLAN_NO_CAUSE))
 		return front->ended + PLAN_PATIENCE; /* it reads its signals */
-	if (action == INTERRUPT_STOP_WORK || action == INTERRUPT_STOP_ALL)
+	if (ending == ENDING_INTERRUPTED || ending == ENDING_STOP_ALL)
 		return front->ended + front->policy->stop_timeout;
 	return DEADLINE_NEVER;
 }

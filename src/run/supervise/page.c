@@ -55,7 +55,7 @@ page_expect_keeper(struct page *page, int64_t at)
 void
 page_note_signal(struct page *page, int number)
 {
-	if (interrupt_is_stop_signal(number))
+	if (signal_is_stop(number))
 		moment_store_now(&page->signalled);
 	page->received |= SIGNAL_BIT(number);
 }
@@ -63,7 +63,7 @@ page_note_signal(struct page *page, int number)
 void
 page_note_delivery(struct page *page, int number)
 {
-	if (!interrupt_is_stop_signal(number))
+	if (!signal_is_stop(number))
 		return;
 	moment_store_now(&page->signalled);
 	atomic_store(&page->delivered, true);

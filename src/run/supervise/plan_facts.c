@@ -27,14 +27,21 @@ plan_keeper_failed(const struct plan *p)
 	return p->cause == PLAN_KEEPER_DIED || p->cause == PLAN_KEEPER_STOPPED;
 }
 
-enum interrupt_action
-plan_end_action(const struct plan *p, struct interrupt_facts end)
+enum ending
+plan_main_ending(const struct plan *p, struct ending_facts end)
 {
 	end.unwatched = !p->policy->foreground;
 	end.advisory = p->policy->advisory;
 	end.wait_all = p->policy->wait_all;
 	end.kill_all = p->policy->kill_all;
-	return interrupt_decide(&end);
+	return ending_decide(&end);
+}
+
+enum ending
+plan_interruption(const struct plan *p)
+{
+	return p->policy->wait_all || p->policy->kill_all ? ENDING_STOP_ALL
+							  : ENDING_INTERRUPTED;
 }
 
 static void
@@ -89,7 +96,7 @@ struct plan_verdict
 plan_verdict(const struct plan *p)
 {
 	struct plan_verdict v = { .outcome = PLAN_NOT_STARTED,
-		.status = interrupt_status(p->wstatus),
+		.status = ending_status(p->wstatus),
 		.run_status = -1,
 		.started = p->started,
 		.ran_ms = p->started != 0

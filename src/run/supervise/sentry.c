@@ -10,11 +10,11 @@
 
 #include "base/os/kernel.h"
 #include "base/os/proc.h"
+#include "base/os/signal_names.h"
 #include "base/os/task.h"
 #include "base/os/title.h"
 #include "base/time/backoff.h"
 #include "base/time/deadline.h"
-#include "run/members/interrupt.h"
 #include "run/members/moment.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/observer.h"
@@ -45,7 +45,7 @@ watch(struct sentry *s, pid_t front)
 		if (number == -1 && errno != EINTR)
 			_exit(1);
 		if (number == -1 || info.si_code != SI_USER ||
-		    !interrupt_is_stop_signal(number))
+		    !signal_is_stop(number))
 			continue;
 		s->received |= SIGNAL_BIT(number);
 		/* NOLINTNEXTLINE(*.ArrayBound): no stop signal exceeds TERM */
@@ -114,7 +114,7 @@ watch_script(struct sentry *s, const struct observer *script,
 	descriptors_close_own(script->pidfd);
 	sigemptyset(&set);
 	for (int number = 1; number <= SIGTERM; number++)
-		if (interrupt_is_stop_signal(number))
+		if (signal_is_stop(number))
 			sigaddset(&set, number);
 	for (int fd = signalfd(-1, &set, SFD_CLOEXEC);
 	    fds[0].revents == 0 && fds[1].revents == 0;) {

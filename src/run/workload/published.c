@@ -41,12 +41,13 @@ is_exempt(const struct workload *w, pid_t pid)
 	return pid <= 1 || pid == getpid() || pid == w->waiter.pid;
 }
 
-/* Whether even a loss spares P. */
-static bool
-is_outside(const struct workload *w, const struct tree_process *p)
+/* A former holder of a descriptor is outside, whatever its membership. */
+static enum fate
+fate_at(
+    enum ending ending, const struct workload *w, const struct tree_process *p)
 {
-	return !w->kind->adopted &&
-	       (p->outside || p->membership == MEMBERSHIP_DISMISSED);
+	return fate_of(ending, workload_job(w),
+	    p->outside ? MEMBERSHIP_LEFT : tree_membership(p));
 }
 
 /* The list may be hours old, so its pids may have been reused. */
@@ -56,7 +57,8 @@ add_tree(const struct workload *w, const struct tree *t, int signal)
 	for (size_t i = 0; t != NULL && i < t->count; i++) {
 		const struct tree_process *p = &t->known[i];
 
-		if (is_exempt(w, p->pid) || is_outside(w, p) ||
+		if (is_exempt(w, p->pid) ||
+		    fate_at(ENDING_STOP_ALL, w, p) != FATE_STOP ||
 		    !tree_is_unchanged(p) || found.count == TREE_MAX)
 			continue;
 		lineage_tag(&w->lineage, p->pid);
@@ -116,6 +118,8 @@ kill_background_job(const struct workload *w)
 void
 published_kill(struct workload *w)
 {
+	if (!tree_visible())
+		return;
 	found.count = 0;
 	if (!w->kind->adopted) {
 		kill_background_job(w);
@@ -159,14 +163,14 @@ static bool
 may_keep_lock(const struct search *s, pid_t pid)
 {
 	const struct tree_process *p = entry_of(s->work, pid);
-	bool may_hold, spared;
+	enum ending ending = s->scope.ending;
 
 	if (p == NULL)
 		return may_be_new(s, pid);
-	may_hold = s->scope.open && p->has_lock;
-	spared = is_outside(s->work, p) ||
-		 (s->scope.sparing && tree_has_left(p) && !may_hold);
-	return !spared || !tree_is_unchanged(p);
+	if (s->scope.open && p->has_lock)
+		ending = ENDING_NONE;
+	return fate_at(ending, s->work, p) != FATE_LEAVE ||
+	       !tree_is_unchanged(p);
 }
 
 /* A scan_visit. */

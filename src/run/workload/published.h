@@ -10,6 +10,8 @@
 
 #include <sys/types.h>
 
+#include "run/members/ending.h"
+
 struct workload;
 
 /* Send KILL to those processes.  A walk must follow, which finds the rest. */
@@ -17,8 +19,8 @@ void published_kill(struct workload *w);
 
 /* Which processes keep the lock once the main process has ended. */
 struct published_scope {
-	bool sparing; /* those that have left do not ... */
-	bool open;    /* ... unless they may have a descriptor that is open */
+	enum ending ending; /* those that it does not leave alone, and ... */
+	bool open;    /* ... those that may have a descriptor that is open */
 	pid_t sentry; /* it never does */
 };
 

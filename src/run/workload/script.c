@@ -109,7 +109,8 @@ script_told(int link)
 static void
 search(struct workload *w, int signal, tree_found *found, void *arg)
 {
-	if (signal != 0 || w->known->count == 1 || w->sparing)
+	if (signal != 0 || w->known->count == 1 ||
+	    fate_spares_daemons(w->ending))
 		workload_find_orphans(w, w->known, signal, found, arg);
 }
 

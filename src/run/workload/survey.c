@@ -74,7 +74,7 @@ observe(struct workload *w)
 	/* Even with no process to judge, it has to note interruptions. */
 	if (!was_judged(w->known) && !was_judged(w->likely))
 		w->judge(w->judge_arg, w->known, w->known->count);
-	if (w->stopping)
+	if (w->ending != ENDING_NONE)
 		return;
 	runs = tree_runs(&w->observer.process);
 	/* flock may yet report an interruption, and the spared be named. */

@@ -382,7 +382,7 @@ static const struct front_result stopped = { .verdict.outcome =
 #define FAILED_WITH(status) \
 	"error: shop/a: failed with status " status " (line 2 of shop.cron)\n"
 
-static const struct ending {
+static const struct job_end {
 	const char *title, *message;
 	struct report report;
 	int status;
@@ -415,7 +415,7 @@ static const struct ending {
 
 TEST(a_pass_gets_a_status_of_netflock_but_never_that_of_a_command)
 {
-	for (const struct ending *e = endings; e < endings + COUNT(endings);
+	for (const struct job_end *e = endings; e < endings + COUNT(endings);
 	    e++) {
 		struct start s = {
 			.call = &call, .name = "shop/a", .due_ms = MINUTE

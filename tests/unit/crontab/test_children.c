@@ -111,7 +111,7 @@ await_starts(void)
 		children_wait(&children, DEADLINE_NEVER);
 }
 
-static const struct ending {
+static const struct job_end {
 	const char *title;
 	struct conduct conduct;
 	bool unawaited;
@@ -153,7 +153,7 @@ static const struct ending {
 
 TEST(the_end_of_a_run_counts_for_the_pass_and_for_the_host)
 {
-	for (const struct ending *e = endings; e < endings + COUNT(endings);
+	for (const struct job_end *e = endings; e < endings + COUNT(endings);
 	    e++) {
 		struct start s;
 

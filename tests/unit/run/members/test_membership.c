@@ -10,6 +10,8 @@
 	    MEMBERSHIP_##membership)
 #define WAS(membership) .previous = MEMBERSHIP_##membership
 #define BELOW(membership) .guardian = MEMBERSHIP_##membership
+#define TIMED_OUT .ending = ENDING_INNER_TIMEOUT
+#define LINGERING .ending = ENDING_LINGERING
 #define EARLY_ORPHAN .orphan = true, .undisturbed = true
 
 TEST(a_process_detaches_by_a_session_or_by_nohup_and_for_good)
@@ -55,23 +57,23 @@ TEST(the_main_process_and_what_is_being_stopped_never_detach)
 {
 	IS(ATTACHED, .essential = true, .own_session = true, EARLY_ORPHAN);
 	IS(ATTACHED, .essential = true, .older = true, BELOW(DISMISSED));
-	IS(ATTACHED, .essential = true, .timed_out = true);
+	IS(ATTACHED, .essential = true, TIMED_OUT);
 }
 
 TEST(after_a_timeout_only_its_process_group_keeps_the_lock)
 {
-	IS(DETACHED, .timed_out = true, .regrouped = true);
-	IS(DETACHED, .timed_out = true, .regrouped = true, .own_session = true);
-	IS(LEFT, .timed_out = true);
-	IS(LEFT, .timed_out = true, .own_session = true, WAS(DETACHED));
-	IS(LEFT, .timed_out = true, .regrouped = true, WAS(LEFT));
+	IS(DETACHED, TIMED_OUT, .regrouped = true);
+	IS(DETACHED, TIMED_OUT, .regrouped = true, .own_session = true);
+	IS(LEFT, TIMED_OUT);
+	IS(LEFT, TIMED_OUT, .own_session = true, WAS(DETACHED));
+	IS(LEFT, TIMED_OUT, .regrouped = true, WAS(LEFT));
 }
 
 TEST(a_new_process_of_a_lingering_job_keeps_the_lock)
 {
-	IS(DETACHED, .lingering = true, EARLY_ORPHAN);
-	IS(DETACHED, .lingering = true, .timed_out = true, .own_session = true);
-	IS(LEFT, .lingering = true, BELOW(LEFT));
+	IS(DETACHED, LINGERING, EARLY_ORPHAN);
+	IS(DETACHED, LINGERING, .own_session = true);
+	IS(LEFT, LINGERING, BELOW(LEFT));
 }
 
 RUN_TESTS()

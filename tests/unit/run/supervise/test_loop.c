@@ -182,10 +182,9 @@ script_told(int link)
 }
 
 void
-workload_begin_stop(struct workload *w, bool sparing)
+workload_begin_stop(struct workload *w, enum ending ending)
 {
-	w->stopping = true;
-	w->sparing = sparing;
+	w->ending = ending;
 }
 
 int
@@ -323,23 +322,15 @@ TEST(the_workload_follows_the_stage_of_the_plan)
 	static const struct {
 		const char *name;
 		struct plan plan;
-		bool stopping, lingering;
+		bool ends;
 	} rows[] = {
 		{ .name = "syncing", .plan.stage = PLAN_SYNCING },
 		{ .name = "draining",
-		    .plan = { .stage = PLAN_DRAINING, .sparing = true },
-		    .stopping = true },
-		{ .name = "lingering",
-		    .plan.stage = PLAN_LINGERING,
-		    .stopping = true,
-		    .lingering = true },
-		{ .name = "a reset while lingering",
-		    .plan = { .stage = PLAN_STOPPING, .stops_detached = true },
-		    .stopping = true,
-		    .lingering = true },
+		    .plan.stage = PLAN_DRAINING,
+		    .ends = true },
 		{ .name = "outlasting",
 		    .plan = { .stage = PLAN_OUTLASTING, .cause = PLAN_TIMEOUT },
-		    .stopping = true },
+		    .ends = true },
 		{ .name = "releasing", .plan.stage = PLAN_RELEASING },
 	};
 
@@ -349,11 +340,10 @@ TEST(the_workload_follows_the_stage_of_the_plan)
 
 		reset();
 		t.loop.plan = *p;
+		t.loop.plan.ending = ENDING_INTERRUPTED;
 		feed();
-		CHECK(row, t.work.stopping, rows[i].stopping);
-		CHECK(row, t.work.lingering, rows[i].lingering);
-		CHECK(row, t.work.sparing, p->sparing);
-		CHECK(row, t.work.stops_detached, p->stops_detached);
+		CHECK(row, t.work.ending,
+		    rows[i].ends ? ENDING_INTERRUPTED : ENDING_NONE);
 		CHECK(row, t.work.record != NULL, p->cause != PLAN_NO_CAUSE);
 	}
 }
@@ -430,7 +420,7 @@ TEST(the_loop_waits_for_the_earliest_deadline)
 	    t.fds[LOOP_CHANNEL].fd == -1 && t.fds[LOOP_RENEWAL].fd == -1);
 	reset();
 	t.role_at = NOW + MS(20);
-	t.signalled = t.loop.plan.detached = t.policy.warn_only = true;
+	t.signalled = t.loop.plan.kept = t.policy.warn_only = true;
 	run(PLAN_RENEW_HOLD, 3);
 	check_text("the role", t.calls,
 	    "new, publish, tend, poll 20, receive after step 2");
@@ -439,7 +429,7 @@ TEST(the_loop_waits_for_the_earliest_deadline)
 	t.tend_at = NOW + MS(10);
 	t.loop.timer = -1;
 	t.loop.renewal = (struct renewal *)&t;
-	t.loop.plan.detached = true;
+	t.loop.plan.kept = true;
 	run(PLAN_RENEW_HOLD, 3);
 	check_text("the renewal", t.calls,
 	    "publish, confirm, tend, poll 10, receive after step 2");

@@ -12,10 +12,10 @@
 #include "base/time/schedule.h"
 #include "lock/backend.h"
 #include "run/child.h"
+#include "run/members/clients.h"
 #include "run/supervise/renewal.h"
 #include "run/supervise/survivors.h"
 #include "run/transcript.h"
-#include "run/workload/clients.h"
 #include "run/workload/workload.h"
 #include "support/clock.h"
 
@@ -481,22 +481,22 @@ static const struct row causes[] = {
 	    .verbose = true,
 	    .expected = "warning: the command has ended, and "
 			"--kill-all is set" STOPPED },
-	{ .name = "a step after a success",
+	{ .name = "a step after an inner timeout",
 	    .policy = { COMMAND },
-	    .plan = { INTERRUPTED, .ended_normally = true },
-	    .expected = "syslog: the command has ended before its "
+	    .plan = { INTERRUPTED, .main_ending = ENDING_INNER_TIMEOUT },
+	    .expected = "warning: the command has ended before its "
 			"step" STOPPED },
 	{ .name = "a reset of a detached process",
 	    .policy = { COMMAND },
 	    .plan = { .cause = PLAN_LOCK_LOSS,
 		.lock = PLAN_RESET_PENDING,
-		.stops_detached = true },
+		.ending = ENDING_LINGERING_RESET },
 	    .failure = "reset",
 	    .expected = "warning: reset" STOPPED },
-	{ .name = "the same after a success",
+	{ .name = "the same after an inner timeout",
 	    .policy = { COMMAND },
-	    .plan = { INTERRUPTED, .ended_normally = true,
-		.lock = PLAN_RESET_PENDING, .detached = true },
+	    .plan = { INTERRUPTED, .main_ending = ENDING_INNER_TIMEOUT,
+		.lock = PLAN_RESET_PENDING, .kept = true },
 	    .failure = "reset",
 	    .expected = "warning: reset" STOPPED },
 	{ .name = "a command's timeout has its own message",
@@ -507,19 +507,19 @@ static const struct row causes[] = {
 	    .plan = { .cause = PLAN_TIMEOUT, .ran = true },
 	    .expected = "syslog: the command ran longer than 2s" STOPPED },
 	{ .name = "an interrupted script",
-	    .plan = { INTERRUPTED, .sparing = true },
+	    .plan = { INTERRUPTED, .ending = ENDING_INTERRUPTED },
 	    .expected = "left over: the script was interrupted" STOPPED },
 	{ .name = "a descriptor",
-	    .plan = { .stage = PLAN_RUNNING, .sparing = true },
+	    .plan = { .stage = PLAN_RUNNING, .ending = ENDING_INTERRUPTED },
 	    .expected = "left over: the script has ended, but its "
 			"descriptor is still open" STOPPED },
 	{ .name = "an unknown status",
-	    .plan = { .stage = PLAN_DRAINING, .sparing = true },
+	    .plan = { .stage = PLAN_DRAINING, .ending = ENDING_INTERRUPTED },
 	    .expected = "left over: the script seems to have been "
 			"interrupted" STOPPED },
 	{ .name = "--wait-all",
 	    .policy.wait_all = true,
-	    .plan = { .stage = PLAN_DRAINING, .sparing = true },
+	    .plan = { .stage = PLAN_DRAINING, .ending = ENDING_INTERRUPTED },
 	    .expected = "syslog: the script has ended, and --wait-all "
 			"is set" STOPPED },
 };
@@ -560,7 +560,8 @@ TEST(a_keeper_without_a_front_logs_only_after_the_work)
 		t.front_gone = true;
 		stop_two(&t.loop);
 		check_transcript("during the stop", NULL);
-		t.work.lingering = lingering == 1;
+		if (lingering == 1)
+			t.loop.plan.ending = ENDING_LINGERING_RESET;
 		t.loop.plan.stage = lingering == 1 ? PLAN_STOPPING : PLAN_DONE;
 		survivors_say_stopped(&t.loop);
 		survivors_say_stopped(&t.loop);
@@ -591,7 +592,8 @@ TEST(a_client_that_a_survey_saw_is_named_only_after_an_interruption)
 		    .plan = { .stage = PLAN_RELEASING, .wstatus = SIGINT },
 		    .expected = "warning: " SSH },
 		{ .name = "a detached process",
-		    .plan = { .stage = PLAN_LINGERING, .sparing = true },
+		    .plan = { .stage = PLAN_LINGERING,
+			.ending = ENDING_INTERRUPTED },
 		    .expected = "left over: " SSH },
 		{ .name = "a takeover",
 		    .plan = { .stage = PLAN_DONE, .cause = PLAN_KEEPER_DIED },
@@ -617,8 +619,8 @@ TEST(a_client_that_a_survey_saw_is_named_only_after_an_interruption)
 		    .plan = { .stage = PLAN_DONE, .wstatus = SIGTERM } },
 		{ .name = "an inner timeout",
 		    .plan = { .stage = PLAN_DONE,
-			.sparing = true,
-			.ended_normally = true } },
+			.ending = ENDING_INTERRUPTED,
+			.main_ending = ENDING_INNER_TIMEOUT } },
 		{ .name = "a script's unknown status",
 		    .plan = { .stage = PLAN_DONE, .wstatus = SIGTERM } },
 	};
@@ -666,7 +668,7 @@ TEST(each_stopped_client_is_named_with_its_place)
 static void
 say_two(struct loop *l)
 {
-	t.work.detached = (struct workload_group)TWO;
+	t.work.kept = (struct workload_group)TWO;
 	survivors_say(l, &(struct plan_event){ .number = 2 });
 }
 
@@ -686,22 +688,22 @@ TEST(processes_that_keep_the_lock_are_named_with_the_remedy)
 		{ .name = "detached",
 		    .policy = { COMMAND },
 		    .plan = { INTERRUPTED },
-		    .todo = PLAN_SAY_DETACHED,
+		    .todo = PLAN_SAY_KEPT,
 		    .expected = "kept: the command" KEEPING
 				"'RESET' stops them, and with --now frees it "
 				"at once" CURE },
 		{ .name = "a file lock",
 		    .plan = { INTERRUPTED },
-		    .todo = PLAN_SAY_DETACHED,
+		    .todo = PLAN_SAY_KEPT,
 		    .expected =
 			"kept: the script" KEEPING "'RESET' stops them" CURE },
 		{ .name = "--on-lost warn",
 		    .policy = { SCRIPT, .warn_only = true },
 		    .plan = { INTERRUPTED },
-		    .todo = PLAN_SAY_DETACHED,
+		    .todo = PLAN_SAY_KEPT,
 		    .expected = "kept: the script" KEEPING END_THEM },
 		{ .name = "abandoned",
-		    .plan = { .lock = PLAN_LOST, .detached = true },
+		    .plan = { .lock = PLAN_LOST, .kept = true },
 		    .failure = "gone",
 		    .todo = PLAN_SAY_ABANDONED,
 		    .expected = "left over: gone; left running without the "
@@ -727,7 +729,7 @@ TEST(processes_that_keep_the_lock_are_named_with_the_remedy)
 	check_rows(rows, COUNT(rows), say_two);
 	prepare(&rows[0]);
 	t.backend.can = LOCK_HAS_SURVIVORS;
-	t.loop.plan.detached = t.front_gone = true;
+	t.loop.plan.kept = t.front_gone = true;
 	say_two(&t.loop);
 	check_transcript("a key", "syslog: the command" KEEPING END_THEM);
 	assert_string_equal(t.named, TWO_TEXT);
@@ -797,28 +799,28 @@ TEST(the_server_learns_which_processes_keep_the_lock)
 		      .expected = ONE_TEXT },
 		    .prompt = true },
 		{ .row = { .name = "detached",
-		      .plan = { .stage = PLAN_STOPPING, .detached = true },
+		      .plan = { .stage = PLAN_STOPPING, .kept = true },
 		      .expected = TWO_TEXT },
 		    .prompt = true },
 		{ .row = { .name = "reset",
 		      .plan = { .stage = PLAN_STOPPING,
-			  .detached = true,
+			  .kept = true,
 			  .lock = PLAN_RESET_PENDING },
 		      .expected = TWO_TEXT } },
 		{ .row = { .name = "killing",
-		      .plan = { .stage = PLAN_KILLING, .detached = true },
+		      .plan = { .stage = PLAN_KILLING, .kept = true },
 		      .expected = TWO_TEXT } },
 		{ .row = { .name = "unkillable",
 		      .plan.stage = PLAN_OUTLASTING,
 		      .expected = ONE_TEXT } },
 		{ .row = { .name = "releasing",
-		      .plan = { .stage = PLAN_RELEASING, .detached = true } } },
+		      .plan = { .stage = PLAN_RELEASING, .kept = true } } },
 	};
 
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		prepare(&rows[i].row)->outlived = rows[i].outlived;
 		t.work.counted = (struct workload_group)ONE;
-		t.work.detached = (struct workload_group)TWO;
+		t.work.kept = (struct workload_group)TWO;
 		survivors_publish(&t.loop);
 		check_text(rows[i].row.name, t.named, rows[i].row.expected);
 		CHECK(rows[i].row.name, t.prompt, rows[i].prompt);

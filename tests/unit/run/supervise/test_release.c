@@ -71,7 +71,7 @@ TEST(an_unreplicated_release_is_retried_only_with_a_whole_timeout)
 #define UNCOUNTED ", and this run does not count for --once-per"
 
 /* A job's release.  Its own deadline leaves time for one attempt. */
-struct ending {
+struct job_end {
 	const char *name;
 	struct plan_policy policy;
 	struct plan plan;
@@ -90,7 +90,7 @@ struct ending {
 };
 
 static struct fixture {
-	const struct ending *ending;
+	const struct job_end *ending;
 	struct loop loop;
 	struct page page;
 	struct lock lock;
@@ -133,7 +133,7 @@ say(struct loop *l, enum message_event event, const char *text)
 }
 
 static enum plan_lock
-end(const struct ending *e)
+end(const struct job_end *e)
 {
 	static const struct loop_role role = { .say = say };
 	const struct deadline_terms terms = { .io = MS(2000) };
@@ -167,7 +167,7 @@ end(const struct ending *e)
 	return release_lock(&t.loop);
 }
 
-static const struct ending endings[] = {
+static const struct job_end endings[] = {
 	{ .name = "a success", .plan = { RAN }, .attempts = 1 },
 	{ .name = "a loss",
 	    .plan = { RAN },
@@ -333,7 +333,7 @@ static const struct ending endings[] = {
 
 TEST(a_job_persists_in_its_release_only_where_that_matters)
 {
-	for (const struct ending *e = endings; e < endings + COUNT(endings);
+	for (const struct job_end *e = endings; e < endings + COUNT(endings);
 	    e++) {
 		CHECK(e->name, end(e), e->found);
 		CHECK(e->name, t.attempts, e->attempts);
@@ -352,7 +352,7 @@ TEST(a_job_persists_in_its_release_only_where_that_matters)
 
 TEST(the_release_records_how_the_run_has_ended)
 {
-	static const struct ending runs[] = {
+	static const struct job_end runs[] = {
 		{ .name = "a failure",
 		    .plan = { RAN, .wstatus = EXITED(3) },
 		    .run = { .status = 3, TAIL } },
@@ -380,7 +380,7 @@ TEST(the_release_records_how_the_run_has_ended)
 			.output = "netflock: cannot fork\n" } },
 	};
 
-	for (const struct ending *e = runs; e < runs + COUNT(runs); e++) {
+	for (const struct job_end *e = runs; e < runs + COUNT(runs); e++) {
 		end(e);
 		CHECK(e->name, t.run.status, e->run.status);
 		CHECK(e->name, t.run.shut_down, e->run.shut_down);
@@ -390,7 +390,7 @@ TEST(the_release_records_how_the_run_has_ended)
 		CHECK(e->name, t.run.output_len, strlen(e->run.output));
 		check_text(e->name, t.run.output, e->run.output);
 	}
-	end(&(struct ending){ .name = "a script without its token" });
+	end(&(struct job_end){ .name = "a script without its token" });
 	assert_null(t.call.run);
 }
 

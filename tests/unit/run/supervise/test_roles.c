@@ -348,7 +348,8 @@ TEST(a_script_gets_the_offer_once_and_settles_it)
 static const struct {
 	const char *name;
 	struct plan plan;
-	bool command, file, advisory, ended, sparing;
+	bool command, file, advisory, ended;
+	enum ending ending;
 	bool pinged;
 	int64_t until;
 } waits[] = {
@@ -365,11 +366,11 @@ static const struct {
 	    .pinged = true,
 	    .until = WARM },
 	{ .name = "detached processes",
-	    .plan = { .stage = PLAN_LINGERING, .detached = true },
+	    .plan = { .stage = PLAN_LINGERING, .kept = true },
 	    .until = WARM },
 	{ .name = "after the call has returned",
 	    .plan = { .stage = PLAN_LINGERING,
-		.detached = true,
+		.kept = true,
 		.returns_early = true,
 		.cause = PLAN_INTERRUPTED },
 	    .ended = true,
@@ -409,7 +410,7 @@ static const struct {
 	    .plan = { .stage = PLAN_STOPPING, .cause = PLAN_INTERRUPTED },
 	    .command = true,
 	    .ended = true,
-	    .sparing = true,
+	    .ending = ENDING_INTERRUPTED,
 	    .until = NOW + MS(20) },
 	{ .name = "killing",
 	    .plan = { .stage = PLAN_KILLING, .cause = PLAN_TIMEOUT },
@@ -430,7 +431,7 @@ TEST(the_keeper_waits_for_what_its_stage_needs)
 		*plan = waits[i].plan;
 		plan->policy = &t.policy;
 		t.work.ended = waits[i].ended;
-		t.work.sparing = waits[i].sparing;
+		t.work.ending = waits[i].ending;
 		CHECK(row, t.loop->role->prepare(t.loop), waits[i].until);
 		CHECK(row, fds[LOOP_PINGS].fd, waits[i].pinged ? PINGS : -1);
 		CHECK(row, fds[LOOP_WORKLOAD].fd, waits[i].ended ? -1 : EVENTS);

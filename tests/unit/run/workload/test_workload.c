@@ -17,9 +17,9 @@
 #include "base/os/kernel.h"
 #include "lock/backend.h"
 #include "run/child.h"
+#include "run/members/clients.h"
 #include "run/session.h"
 #include "run/transcript.h"
-#include "run/workload/clients.h"
 #include "run/workload/command.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/launch.h"
@@ -182,13 +182,13 @@ TEST(a_command_is_followed_through_its_stops_to_its_end)
 	assert_true(t.record.count == 1 && t.record.all[0].pid == w->pid);
 	/* Its pid now belongs to another process. */
 	w->pid = other;
-	w->detached.count = 1;
+	w->kept.count = 1;
 	assert_int_equal(workload_signal(w, SIGKILL), 0);
 	kill(other, SIGUSR1);
 	assert_int_equal(waitpid(other, &wstatus, 0), other);
 	assert_int_equal(wstatus, SIGUSR1);
 	command_kind.reap(w);
-	assert_true(w->empty && w->detached.count == 0);
+	assert_true(w->empty && w->kept.count == 0);
 }
 
 /* A workload_judge. */
@@ -207,20 +207,26 @@ TEST(a_stop_spares_what_the_judge_says)
 	static const struct {
 		const char *name;
 		enum membership membership;
-		bool all, stops_detached, stopped;
+		enum ending ending;
+		bool stopped;
 	} rows[] = {
 		{ .name = "attached",
 		    .membership = MEMBERSHIP_ATTACHED,
+		    .ending = ENDING_INTERRUPTED,
 		    .stopped = true },
-		{ .name = "a daemon", .membership = MEMBERSHIP_LEFT },
-		{ .name = "detached", .membership = MEMBERSHIP_DETACHED },
+		{ .name = "a daemon",
+		    .membership = MEMBERSHIP_LEFT,
+		    .ending = ENDING_INTERRUPTED },
+		{ .name = "detached",
+		    .membership = MEMBERSHIP_DETACHED,
+		    .ending = ENDING_INTERRUPTED },
 		{ .name = "detached, after a reset",
 		    .membership = MEMBERSHIP_DETACHED,
-		    .stops_detached = true,
+		    .ending = ENDING_LINGERING_RESET,
 		    .stopped = true },
 		{ .name = "a daemon after a loss",
 		    .membership = MEMBERSHIP_LEFT,
-		    .all = true,
+		    .ending = ENDING_STOP_ALL,
 		    .stopped = true },
 	};
 	struct workload *w = &t.work;
@@ -235,13 +241,12 @@ TEST(a_stop_spares_what_the_judge_says)
 		t.membership = rows[i].membership;
 		w->judge = judge;
 		w->record = &t.record;
-		w->stops_detached = rows[i].stops_detached;
-		workload_begin_stop(w, !rows[i].all);
+		workload_begin_stop(w, rows[i].ending);
 		CHECK(
 		    row, workload_signal_all(w, SIGUSR1), 1 + rows[i].stopped);
 		CHECK(row, w->counted.count, 1 + rows[i].stopped);
 		CHECK(row, t.record.count, 1 + rows[i].stopped);
-		CHECK(row, w->detached.count,
+		CHECK(row, w->kept.count,
 		    t.membership == MEMBERSHIP_DETACHED && !rows[i].stopped);
 		kill(t.spared, SIGUSR2);
 		waitpid(t.spared, &wstatus, 0);
@@ -277,7 +282,7 @@ TEST(a_list_names_processes_without_recording_them_as_stopped)
 	t.record.all[0].pid = 0;
 	while (workload_kill(w, NOW) > 0)
 		poll(NULL, 0, 1);
-	assert_true(w->killing && w->ended);
+	assert_true(w->ended);
 	assert_int_equal(t.record.count, WORKLOAD_STOPPED_MAX);
 }
 
@@ -869,10 +874,10 @@ TEST(a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop)
 	t.membership = MEMBERSHIP_LEFT;
 	signal_and_reap(SIGKILL, WEXITED);
 	assert_true(w->ended && !w->empty && workload_is_judged(w));
-	workload_begin_stop(w, true);
+	workload_begin_stop(w, ENDING_INTERRUPTED);
 	command_kind.reap(w);
 	assert_true(w->empty && workload_is_judged(w));
-	workload_begin_stop(w, false);
+	workload_begin_stop(w, ENDING_STOP_ALL);
 	command_kind.reap(w);
 	assert_true(!w->empty && !workload_is_judged(w));
 	child_end(t.spared);
@@ -881,7 +886,7 @@ TEST(a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop)
 static void
 count_stop(struct workload *w)
 {
-	assert_false(w->stopping);
+	assert_int_equal(w->ending, ENDING_NONE);
 	t.stops++;
 }
 
@@ -892,8 +897,9 @@ TEST(a_stop_that_spares_nothing_is_prepared_once)
 
 	for (int sparing = 0; sparing < 2; sparing++) {
 		t.work = (struct workload){ .kind = &kind, .judge = judge };
-		workload_begin_stop(&t.work, sparing == 1);
-		workload_begin_stop(&t.work, false);
+		workload_begin_stop(&t.work,
+		    sparing == 1 ? ENDING_INTERRUPTED : ENDING_STOP_ALL);
+		workload_begin_stop(&t.work, ENDING_STOP_ALL);
 		assert_int_equal(t.stops, 1);
 	}
 }
@@ -1006,32 +1012,18 @@ TEST(only_a_process_that_a_stop_signals_is_marked)
 	struct workload *w = &t.work;
 
 	w->judge = judge_slowly; /* it is not asked again */
-	w->stopping = true;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const char *row = rows[i].name;
 
 		*p = (struct tree_process){ .pid = NOBODY,
 			.membership = rows[i].membership };
-		w->sparing = !rows[i].all;
-		CHECK(
-		    row, workload_includes(w, &tree, p, rows[i].signal), true);
+		w->ending = rows[i].all ? ENDING_STOP_ALL : ENDING_INTERRUPTED;
+		workload_fate(w, &tree, p, rows[i].signal);
 		CHECK(row, p->signalled, rows[i].marked);
 	}
 	p->signalled = true;
-	workload_includes(w, &tree, p, 0);
+	workload_fate(w, &tree, p, 0);
 	assert_true(p->signalled);
-}
-
-TEST(a_loss_spares_only_a_dismissed_process)
-{
-	static struct tree tree = { .count = 2 };
-	struct tree_process *p = &tree.known[1];
-
-	t.work.stopping = true;
-	for (p->membership = MEMBERSHIP_ATTACHED;
-	    p->membership <= MEMBERSHIP_DISMISSED; p->membership++)
-		assert_int_equal(workload_includes(&t.work, &tree, p, SIGKILL),
-		    p->membership != MEMBERSHIP_DISMISSED);
 }
 
 static void
@@ -1083,9 +1075,10 @@ TEST(orphans_are_sought_in_a_stop_until_the_deadline)
 		int found = 0;
 
 		tree_begin(&known, root);
-		w->stopping = !rows[i].running;
-		w->lingering = rows[i].lingering;
-		w->detached.count = rows[i].detached;
+		w->ending = rows[i].running	? ENDING_NONE
+			    : rows[i].lingering ? ENDING_LINGERING
+						: ENDING_INTERRUPTED;
+		w->kept.count = rows[i].detached;
 		w->search_until = NOW + !rows[i].late;
 		w->cut_short = false;
 		workload_find_orphans(

@@ -14,7 +14,7 @@
 /* The front sees the hang at its next look, at most 500 ms later here. */
 #define HANG_DELAY_AT_END (BLOCKED_TIME + WORLD_SECOND / 2 + REACTION_TIME)
 #define LOSS_MESSAGES (PLAN_SAY_LOST | PLAN_SAY_LOST_AT_END)
-#define DETACHED_MESSAGES (PLAN_SAY_DETACHED | PLAN_SAY_ABANDONED)
+#define DETACHED_MESSAGES (PLAN_SAY_KEPT | PLAN_SAY_ABANDONED)
 /* These reasons do not concern a daemon. */
 #define SPARING_REASONS \
 	((unsigned)(ORACLE_INTERRUPT | ORACLE_FRONT | ORACLE_SHUTDOWN))
@@ -192,7 +192,7 @@ oracle_note_main_end(struct oracle *o, const struct world *w)
 	if (!policy->kill_all && (o->undisturbed || policy->wait_all))
 		return;
 	if (!policy->kill_all)
-		at += INTERRUPT_DETACH_TIME +
+		at += PLAN_DETACH_TIME +
 		      (w->group_term ? policy->stop_timeout : 0);
 	o->interrupted_at = w->now;
 	expect_stop(o, ORACLE_INTERRUPT, at,
@@ -631,15 +631,14 @@ is_idle(const struct oracle *o, const struct world *w)
 static void
 check_lingering(struct oracle *o, const struct world *w, int64_t until)
 {
-	o->return_at =
-	    deadline_min(o->return_at, w->now + INTERRUPT_DETACH_TIME);
+	o->return_at = deadline_min(o->return_at, w->now + PLAN_DETACH_TIME);
 	if (until <= o->return_at || o->delayed)
 		return;
 	oracle_require(o, until <= lingering_ends_at(o, w),
 	    "a detached process is stopped when that is due");
 	oracle_require(o, !w->policy->foreground || !w->front_alive,
 	    "the call does not wait for a detached process");
-	oracle_require(o, (o->reports & PLAN_SAY_DETACHED) != 0,
+	oracle_require(o, (o->reports & PLAN_SAY_KEPT) != 0,
 	    "a process that keeps the lock is named");
 	oracle_require(o, until <= w->lease.term_at,
 	    "the keeper wakes up before the lease ends");

@@ -2,6 +2,7 @@
 #include "simulation.h"
 
 #include <signal.h>
+#include <stddef.h>
 
 #include "base/error/status.h"
 
@@ -78,27 +79,40 @@ simulation_kill_keeper(struct simulation *s)
 		    SIGKILL);
 }
 
+/* The processes that have FATE in the plan of L. */
+static unsigned
+fated(const struct simulation_loop *l, enum fate fate)
+{
+	enum ending ending = l->plan.ending;
+	/* After an inner timeout, the worker has left. */
+	bool has_left = l->plan.main_ending == ENDING_INNER_TIMEOUT;
+	const struct {
+		unsigned set;
+		enum membership membership;
+	} members[] = { { PROCESSES_MAIN, MEMBERSHIP_ATTACHED },
+		{ PROCESSES_WORKER,
+		    has_left ? MEMBERSHIP_LEFT : MEMBERSHIP_ATTACHED },
+		{ PROCESSES_DETACHED, MEMBERSHIP_DETACHED },
+		{ PROCESSES_DAEMON, MEMBERSHIP_LEFT } };
+	unsigned set = 0;
+
+	for (size_t i = 0; i < sizeof(members) / sizeof(*members); i++)
+		if (fate_of(ending, FATE_COMMAND, members[i].membership) ==
+		    fate)
+			set |= members[i].set;
+	return set;
+}
+
 static unsigned
 targets(const struct simulation_loop *l)
 {
-	unsigned work =
-	    l->plan.ended_normally ? PROCESSES_MAIN : PROCESSES_WORK;
-
-	if (!l->plan.sparing)
-		return PROCESSES_ALL;
-	return l->plan.stops_detached ? work | PROCESSES_DETACHED : work;
+	return fated(l, FATE_STOP);
 }
 
-static bool
-only_keeps_lock(const struct processes *job, unsigned set)
-{
-	return (job->alive & ~set & PROCESSES_DETACHED) != 0;
-}
-
-static struct interrupt_facts
+static struct ending_facts
 end_facts(const struct simulation *s)
 {
-	return (struct interrupt_facts){ .wstatus = s->world.job.wstatus,
+	return (struct ending_facts){ .wstatus = s->world.job.wstatus,
 		.received = s->received ? SIGNAL_BIT(SIGTERM) : 0 };
 }
 
@@ -115,16 +129,17 @@ reap_job(const struct simulation *s, const struct simulation_loop *l)
 		.wstatus = job->wstatus,
 		.ended = job->wstatus != -1,
 		.empty = job->wstatus != -1 && rest == 0,
-		.detached = only_keeps_lock(job, targets(l)),
+		.kept = (job->alive & fated(l, FATE_KEEP)) != 0,
 		.cleaning = (job->alive & PROCESSES_WORKER) && s->received,
 		.synced = s->synced,
 		.end = end_facts(s) };
 }
 
 static struct plan_event
-kill_job(struct simulation *s, unsigned set)
+kill_job(struct simulation *s, const struct simulation_loop *l)
 {
 	struct world *w = &s->world;
+	unsigned set = targets(l);
 
 	oracle_check_signal(&s->oracle, w, SIGKILL, set);
 	processes_kill(&w->job, w->traits, set);
@@ -132,7 +147,7 @@ kill_job(struct simulation *s, unsigned set)
 	return (struct plan_event){ .kind = PLAN_ON_KILLED,
 		.wstatus = w->job.wstatus,
 		.number = processes_count(set),
-		.detached = only_keeps_lock(&w->job, set),
+		.kept = (w->job.alive & fated(l, FATE_KEEP)) != 0,
 		.denied = (set & ~w->traits->denied) == 0 };
 }
 
@@ -179,7 +194,7 @@ answer(struct simulation *s, const struct simulation_loop *l,
 	case PLAN_REAP:
 		return reap_job(s, l);
 	case PLAN_KILL:
-		return kill_job(s, targets(l));
+		return kill_job(s, l);
 	case PLAN_COLLECT:
 		return (struct plan_event){ .kind = PLAN_ON_COLLECTED,
 			.output_lost = w->output_lost };
@@ -345,7 +360,7 @@ end_turn(
 	if (can_act(s, l))
 		feed_news(s, l, renewer_run(&l->renewer, &s->world, mode));
 	feed_kind(s, l, PLAN_ON_TIME);
-	l->renewer.confirms |= l->plan.detached && !s->world.policy->warn_only;
+	l->renewer.confirms |= l->plan.kept && !s->world.policy->warn_only;
 }
 
 static void

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/clients.h"
+#include "run/members/clients.h"
 
 #include <string.h>
 

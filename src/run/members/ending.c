@@ -1,19 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/members/interrupt.h"
+#include "run/members/ending.h"
 
-#include <signal.h>
 #include <sys/wait.h>
 
 #include "base/error/status.h"
 
-bool
-interrupt_is_stop_signal(int number)
-{
-	return (SIGNAL_BIT(number) & INTERRUPT_SIGNALS) != 0;
-}
-
 int
-interrupt_status(int wstatus)
+ending_status(int wstatus)
 {
 	if (wstatus == -1)
 		return -1;
@@ -31,22 +24,21 @@ reported_signal(int wstatus)
 }
 
 bool
-interrupt_is_news(int wstatus, uint64_t seen)
+ending_is_news(int wstatus, uint64_t seen)
 {
 	uint64_t signal;
 
 	if (wstatus == -1)
 		return seen != 0;
-	if (interrupt_status(wstatus) == STATUS_TIMEOUT)
+	if (ending_status(wstatus) == STATUS_TIMEOUT)
 		return true;
-	signal = WIFSIGNALED(wstatus)
-		     ? SIGNAL_BIT(WTERMSIG(wstatus))
-		     : reported_signal(wstatus) & INTERRUPT_SIGNALS;
-	return (signal & ~(seen & INTERRUPT_SIGNALS)) != 0;
+	signal = WIFSIGNALED(wstatus) ? SIGNAL_BIT(WTERMSIG(wstatus))
+				      : reported_signal(wstatus) & SIGNAL_STOPS;
+	return (signal & ~(seen & SIGNAL_STOPS)) != 0;
 }
 
 static uint64_t
-fatal_signal(const struct interrupt_facts *facts)
+fatal_signal(const struct ending_facts *facts)
 {
 	if (facts->running || facts->wstatus == -1)
 		return 0;
@@ -59,13 +51,13 @@ fatal_signal(const struct interrupt_facts *facts)
 static bool
 has_stop_request(uint64_t signals, int wstatus)
 {
-	return (signals & INTERRUPT_REQUESTS) != 0 ||
+	return (signals & SIGNAL_REQUESTS) != 0 ||
 	       ((signals & SIGNAL_BIT(SIGHUP)) != 0 && wstatus != 0);
 }
 
 /* design.md: a script's status */
 static bool
-may_be_interrupted(const struct interrupt_facts *facts)
+may_be_interrupted(const struct ending_facts *facts)
 {
 	if (facts->wstatus == -1)
 		return true;
@@ -75,8 +67,8 @@ may_be_interrupted(const struct interrupt_facts *facts)
 		       reported_signal(facts->wstatus), facts->wstatus));
 }
 
-static enum interrupt_action
-decide(const struct interrupt_facts *facts)
+static enum ending
+decide(const struct ending_facts *facts)
 {
 	uint64_t fatal = fatal_signal(facts);
 	/* flock has no handlers, so only a signal keeps it from reporting. */
@@ -84,43 +76,37 @@ decide(const struct interrupt_facts *facts)
 	    facts->received | (facts->waiter_died ? SIGNAL_BIT(SIGTERM) : 0);
 
 	if (facts->running)
-		return INTERRUPT_LEAVE;
+		return ENDING_NORMAL;
 	if (facts->kill_all || (facts->wait_all && (fatal & received) != 0))
-		return INTERRUPT_STOP_ALL;
+		return ENDING_STOP_ALL;
 	if (facts->wait_all)
-		return INTERRUPT_WAIT;
+		return ENDING_WAIT_ALL;
 	if (fatal != 0 || has_stop_request(received, facts->wstatus))
-		return INTERRUPT_STOP_WORK;
+		return ENDING_INTERRUPTED;
 	/* That is a reason to keep the lock, but not to kill. */
-	return may_be_interrupted(facts) ? INTERRUPT_WAIT_WORK
-					 : INTERRUPT_LEAVE;
+	return may_be_interrupted(facts) ? ENDING_UNCERTAIN : ENDING_NORMAL;
 }
 
 /* design.md: a deleted file */
-enum interrupt_action
-interrupt_decide(const struct interrupt_facts *facts)
+enum ending
+ending_decide(const struct ending_facts *facts)
 {
-	enum interrupt_action action = decide(facts);
+	enum ending action = decide(facts);
 	bool user_decides = facts->wait_all || facts->kill_all ||
 			    has_stop_request(facts->received, facts->wstatus);
 
 	if (facts->advisory && !user_decides)
-		return INTERRUPT_LEAVE;
+		return ENDING_NORMAL;
 	if (facts->abandoned)
-		return action != INTERRUPT_LEAVE ? INTERRUPT_WAIT_WORK : action;
-	if (action == INTERRUPT_LEAVE && !facts->running &&
-	    interrupt_status(facts->wstatus) == STATUS_TIMEOUT)
-		return INTERRUPT_WAIT_TIMED;
+		return action != ENDING_NORMAL ? ENDING_UNCERTAIN : action;
+	if (action == ENDING_NORMAL && !facts->running &&
+	    ending_status(facts->wstatus) == STATUS_TIMEOUT)
+		return ENDING_INNER_TIMEOUT;
 	return action;
 }
 
-uint64_t
-interrupt_traps(const struct traits *t)
+bool
+ending_lingers(enum ending ending)
 {
-	uint64_t traps = t->caught & INTERRUPT_SIGNALS;
-
-	if (t->opaque)
-		return INTERRUPT_SIGNALS;
-	/* Shells catch INT even without a trap. */
-	return traits_is_shell(t) && traps == SIGNAL_BIT(SIGINT) ? 0 : traps;
+	return ending == ENDING_LINGERING || ending == ENDING_LINGERING_RESET;
 }

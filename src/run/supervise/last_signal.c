@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/supervise/interruption.h"
-
-#include <signal.h>
+#include "run/supervise/last_signal.h"
 
 #include "run/supervise/loop.h"
 
@@ -10,98 +8,98 @@
 
 /* Until the main process has been seen, it has our dispositions. */
 void
-interruption_begin(struct interruption *i)
+last_signal_begin(struct last_signal *last)
 {
 	struct sigaction hangup = { .sa_handler = SIG_DFL };
 
 	sigaction(SIGHUP, NULL, &hangup);
-	*i = (struct interruption){
-		.traits.ignored =
-		    hangup.sa_handler == SIG_IGN ? SIGNAL_BIT(SIGHUP) : 0
-	};
+	*last =
+	    (struct last_signal){ .traits.ignored = hangup.sa_handler == SIG_IGN
+							? SIGNAL_BIT(SIGHUP)
+							: 0 };
 }
 
 static void
-read_main(struct interruption *i, const struct workload *w)
+read_main(struct last_signal *last, const struct workload *w)
 {
 	bool reaped = w->kind->adopted && w->ended;
 	struct traits traits;
 	bool seen;
 
 	if (!w->kind->adopted)
-		i->main = w->observer.process;
-	else if (!reaped && i->main.pid == 0)
-		tree_identify(w->pid, &i->main);
-	if (i->ended || (i->main.pid == 0 && !reaped))
+		last->main = w->observer.process;
+	else if (!reaped && last->main.pid == 0)
+		tree_identify(w->pid, &last->main);
+	if (last->ended || (last->main.pid == 0 && !reaped))
 		return;
-	seen = !reaped && traits_read(i->main.pid, &traits);
-	i->ended = reaped || !tree_runs(&i->main);
-	if (i->ended) {
-		i->ended_at = moment_now();
-		i->settled_at = deadline_now() + SIGNAL_TIME;
+	seen = !reaped && traits_read(last->main.pid, &traits);
+	last->ended = reaped || !tree_runs(&last->main);
+	if (last->ended) {
+		last->ended_at = moment_now();
+		last->settled_at = deadline_now() + SIGNAL_TIME;
 	} else if (seen) {
-		i->traits = traits;
+		last->traits = traits;
 	}
 }
 
 /* The signals to the job's group that can have ended one of its processes. */
 static uint64_t
-relevant_signals(const struct interruption *i, const struct workload *w)
+relevant_signals(const struct last_signal *last, const struct workload *w)
 {
-	uint64_t signals = INTERRUPT_SIGNALS | SIGNAL_BIT(SIGKILL);
+	uint64_t signals = SIGNAL_STOPS | SIGNAL_BIT(SIGKILL);
 
 	/* Under "ssh -t", this group also gets a HUP after a normal end. */
-	if (!w->kind->adopted && i->main.session == i->main.pid)
+	if (!w->kind->adopted && last->main.session == last->main.pid)
 		signals &= ~SIGNAL_BIT(SIGHUP);
 	return signals;
 }
 
 /* The signals that the main process may have got, to judge by its state. */
 static uint64_t
-possible_signals(const struct interruption *i)
+possible_signals(const struct last_signal *last)
 {
-	const struct traits *t = &i->traits;
+	const struct traits *t = &last->traits;
 
-	if (i->ended || t->pid == 0 || t->opaque)
-		return INTERRUPT_SIGNALS;
+	if (last->ended || t->pid == 0 || t->opaque)
+		return SIGNAL_STOPS;
 	return t->caught | t->ignored | t->blocked;
 }
 
 /* The signals to the job's group that the page does not show yet. */
 static uint64_t
-pending_signals(const struct interruption *i, const struct loop *l)
+pending_signals(const struct last_signal *last, const struct loop *l)
 {
 	const struct page *page = l->job.page;
 
 	/* flock has no handlers, so only a signal keeps it from reporting. */
 	if (workload_report(l->job.work) == WORKLOAD_REPORT_LOST)
-		return INTERRUPT_SIGNALS;
+		return SIGNAL_STOPS;
 	if (l->plan.policy->foreground && atomic_load(&page->sentry.pid) <= 0)
-		return proc_pending(page->front) & possible_signals(i);
+		return proc_pending(page->front) & possible_signals(last);
 	return sentry_pending(&page->sentry);
 }
 
 /* Whether a signal that the front has received can have reached the job. */
 static bool
-may_have_arrived(const struct interruption *i, const struct page *page)
+may_have_arrived(const struct last_signal *last, const struct page *page)
 {
-	uint64_t queued = atomic_load(&page->forwarded) & INTERRUPT_SIGNALS;
+	uint64_t queued = atomic_load(&page->forwarded) & SIGNAL_STOPS;
 
-	if (i->to_group != 0 || atomic_load(&page->delivered))
+	if (last->to_group != 0 || atomic_load(&page->delivered))
 		return true;
-	if (atomic_load(&page->sentry.pid) > 0 && !i->ended)
+	if (atomic_load(&page->sentry.pid) > 0 && !last->ended)
 		return false; /* a signal to the group would be in "to_group" */
-	return (queued & possible_signals(i)) != 0;
+	return (queued & possible_signals(last)) != 0;
 }
 
 /* Whether the main process may have died of a signal that is news. */
 static bool
-is_end_an_interruption(const struct interruption *i, const struct loop *l)
+is_end_an_interruption(const struct last_signal *last, const struct loop *l)
 {
 	struct workload *w = l->job.work;
-	uint64_t seen = i->to_group | atomic_load(&l->job.page->forwarded);
+	uint64_t seen = last->to_group | atomic_load(&l->job.page->forwarded);
 	bool status_is_due = w->kind->adopted ? !w->ended
-					      : tree_lives(&i->main) ||
+					      : tree_lives(&last->main) ||
 						    workload_report(w) ==
 							WORKLOAD_REPORT_PENDING;
 	int wstatus;
@@ -109,12 +107,12 @@ is_end_an_interruption(const struct interruption *i, const struct loop *l)
 	if (status_is_due)
 		return true;
 	wstatus = workload_main_status(w);
-	return interrupt_is_news(wstatus, seen) ||
-	       (wstatus == -1 && deadline_now() < i->settled_at);
+	return ending_is_news(wstatus, seen) ||
+	       (wstatus == -1 && deadline_now() < last->settled_at);
 }
 
 void
-interruption_update(struct interruption *i, const struct loop *l)
+last_signal_update(struct last_signal *last, const struct loop *l)
 {
 	struct workload *w = l->job.work;
 	const struct page *page = l->job.page;
@@ -123,33 +121,33 @@ interruption_update(struct interruption *i, const struct loop *l)
 	 * process ignores them, as it does in system(3).  This is read first
 	 * because a trap often begins by ignoring its signal.
 	 */
-	uint64_t ignored = i->traits.ignored & SIGNAL_BIT(SIGHUP);
+	uint64_t ignored = last->traits.ignored & SIGNAL_BIT(SIGHUP);
 	uint64_t relevant, pending, unforwarded;
 
-	read_main(i, w);
-	relevant = relevant_signals(i, w) & ~ignored;
-	pending = pending_signals(i, l);
-	if ((pending & relevant & ~i->pending) != 0)
+	read_main(last, w);
+	relevant = relevant_signals(last, w) & ~ignored;
+	pending = pending_signals(last, l);
+	if ((pending & relevant & ~last->pending) != 0)
 		w->interrupted = moment_later(w->interrupted, moment_now());
-	i->pending = pending;
+	last->pending = pending;
 	unforwarded = atomic_load(&page->received) & ~page->forwarded;
-	i->to_group |=
+	last->to_group |=
 	    (pending | unforwarded | page->sentry.received) & relevant;
-	if (may_have_arrived(i, page))
+	if (may_have_arrived(last, page))
 		w->interrupted =
 		    moment_later(w->interrupted, moment_load(&page->signalled));
 	lineage_interrupted(&w->lineage, w->interrupted);
-	i->at = w->lingering ? MOMENT_NEVER : w->interrupted;
-	if (i->ended && is_end_an_interruption(i, l))
-		i->at = moment_later(i->at, i->ended_at);
+	last->at = ending_lingers(w->ending) ? MOMENT_NEVER : w->interrupted;
+	if (last->ended && is_end_an_interruption(last, l))
+		last->at = moment_later(last->at, last->ended_at);
 }
 
-struct interrupt_facts
-interruption_end(const struct loop *l, int wstatus, uint64_t to_group)
+struct ending_facts
+last_signal_end_facts(const struct loop *l, int wstatus, uint64_t to_group)
 {
 	const struct workload *w = l->job.work;
 
-	return (struct interrupt_facts){ .wstatus = wstatus,
+	return (struct ending_facts){ .wstatus = wstatus,
 		.running = wstatus == OBSERVER_RUNNING,
 		.abandoned = w->abandoned,
 		.waiter_died = workload_report(w) == WORKLOAD_REPORT_LOST,

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# A process that has detached, but has not left its job, keeps the lock after an interrupted call has returned.
+# A process keeps the lock after an interrupted or failed call has returned.
 # shellcheck disable=SC2154,SC2086  # the helpers set variables; $AS and $TERMS are lists of words
 load contract
 
@@ -40,4 +40,16 @@ linger() {
 		is_asleep "$SURVIVOR"
 		kill "$SURVIVOR"
 	done
+}
+
+# bats test_tags=server
+@test "a lost lock stops the step of a failed job" {
+	terms 1500
+	background "$NETFLOCK" run $AS $TERMS "$lock" -c 'sleep 600 & echo $!; exit 143'
+	finish
+	assert_status 143
+	assert_said_in "$ERR" kept-detached why='has failed' processes="$(<"$OUT") (sleep)"
+	vanish
+	wait_until no_keeper
+	process_gone "$(<"$OUT")"
 }

@@ -127,25 +127,31 @@ ends_normally() {
 
 @test "a job that ends frees its lock, keeps its status, and loses no process that it leaves behind" {
 	ends_normally command 0
-	ends_normally command 5
 	ends_normally descriptor 0
 }
 
 # bats test_tags=long
 @test "so does a script, and the command of the flock link" {
 	ends_normally script 0
-	ends_normally link 5
+	ends_normally link 0
 }
 
-@test "with --wait-all, the lock is kept until the last process has ended" {
+# awaits_step STATUS
+awaits_step() {
+	rm -f go
 	mkfifo go
-	OPTIONS=--wait-all start_job command 'step & read -r _ <go'
+	start_job command "step & read -r _ <go; exit $1"
 	hang
 	echo >go
 	for _ in 1 2 3; do wait_for_renewal; done
 	kill -KILL "$(<step.pid)"
-	assert_frees_with 0
+	assert_frees_with "$1"
 }
+
+@test "with --wait-all, the lock is kept until the last process has ended" { OPTIONS=--wait-all awaits_step 0; }
+
+# bats test_tags=long
+@test "so it is after a failure" { awaits_step 5; }
 
 DAEMON='setsid -f sh -c "echo \$\$ >daemon; exec sleep 600" 2>/dev/null 3>&- 9>&-'
 

@@ -84,25 +84,32 @@ decide(const struct ending_facts *facts)
 	if (fatal != 0 || has_stop_request(received, facts->wstatus))
 		return ENDING_INTERRUPTED;
 	/* That is a reason to keep the lock, but not to kill. */
-	return may_be_interrupted(facts) ? ENDING_UNCERTAIN : ENDING_NORMAL;
+	if (may_be_interrupted(facts))
+		return ENDING_UNCERTAIN;
+	if (ending_status(facts->wstatus) == STATUS_TIMEOUT)
+		return ENDING_INNER_TIMEOUT;
+	return facts->wstatus != 0 ? ENDING_FAILED : ENDING_NORMAL;
 }
 
 /* design.md: a deleted file */
 enum ending
 ending_decide(const struct ending_facts *facts)
 {
-	enum ending action = decide(facts);
+	enum ending ending = decide(facts);
 	bool user_decides = facts->wait_all || facts->kill_all ||
 			    has_stop_request(facts->received, facts->wstatus);
 
 	if (facts->advisory && !user_decides)
 		return ENDING_NORMAL;
-	if (facts->abandoned)
-		return action != ENDING_NORMAL ? ENDING_UNCERTAIN : action;
-	if (action == ENDING_NORMAL && !facts->running &&
-	    ending_status(facts->wstatus) == STATUS_TIMEOUT)
-		return ENDING_INNER_TIMEOUT;
-	return action;
+	return facts->abandoned && !ending_is_own(ending) ? ENDING_UNCERTAIN
+							  : ending;
+}
+
+bool
+ending_is_own(enum ending ending)
+{
+	return ending == ENDING_NORMAL || ending == ENDING_FAILED ||
+	       ending == ENDING_INNER_TIMEOUT;
 }
 
 bool

@@ -13,7 +13,8 @@
 enum ending {
 	ENDING_NONE,	      /* the job runs */
 	ENDING_NORMAL,	      /* nothing needs the lock any more */
-	ENDING_INNER_TIMEOUT, /* it has exited with the status of timeout(1) */
+	ENDING_FAILED,	      /* it has exited with a status other than 0 ... */
+	ENDING_INNER_TIMEOUT, /* ... which is that of timeout(1) */
 	ENDING_UNCERTAIN,     /* it may have been interrupted */
 	ENDING_INTERRUPTED,   /* by a signal, or a shutdown */
 	ENDING_WAIT_ALL,      /* that option applies */
@@ -38,7 +39,9 @@ struct ending_facts {
 
 /* The ending that follows from the end of the main process. */
 enum ending ending_decide(const struct ending_facts *facts);
-/* Whether only detached processes were left before ENDING. */
+/* Whether the job has ended by itself, successfully or not. */
+bool ending_is_own(enum ending ending);
+/* Whether ENDING is one of those two with which no process leaves the job. */
 bool ending_lingers(enum ending ending);
 /*
  * Whether a main process that has ended with WSTATUS may have died of a signal

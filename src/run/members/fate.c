@@ -11,12 +11,13 @@ static const enum fate fates[ENDING_COUNT][MEMBERSHIP_COUNT] = {
 	/*                           attached detached tied */
 	[ENDING_NONE] =            { STOP,    STOP,    STOP }, /* a rehearsal */
 	[ENDING_NORMAL] =          { LEAVE,   LEAVE,   LEAVE },
-	[ENDING_INNER_TIMEOUT] =   { STOP,    KEEP,    LEAVE },
+	[ENDING_FAILED] =          { KEEP,    KEEP,    LEAVE },
+	[ENDING_INNER_TIMEOUT] =   { KEEP,    KEEP,    LEAVE },
 	[ENDING_UNCERTAIN] =       { STOP,    KEEP,    LEAVE },
 	[ENDING_INTERRUPTED] =     { STOP,    KEEP,    LEAVE },
 	[ENDING_WAIT_ALL] =        { STOP,    STOP,    STOP },
 	[ENDING_STOP_ALL] =        { STOP,    STOP,    STOP },
-	[ENDING_LINGERING] =       { STOP,    KEEP,    LEAVE },
+	[ENDING_LINGERING] =       { KEEP,    KEEP,    LEAVE },
 	[ENDING_LINGERING_RESET] = { STOP,    STOP,    LEAVE },
 	/* clang-format on */
 };

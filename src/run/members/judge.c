@@ -144,6 +144,7 @@ read_facts(const struct judge_job *job, struct tree *t, struct tree_process *p,
 	struct membership_facts f = { .previous = p->membership,
 		.guardian = guardian != NULL ? guardian->membership
 					     : MEMBERSHIP_ATTACHED,
+		.is_new = !p->judged,
 		.orphan = guardian == NULL,
 		.essential =
 		    p->pid == job->main || p->pid == t->leader || p->signalled,

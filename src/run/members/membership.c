@@ -20,11 +20,14 @@ membership_decide(const struct membership_facts *f)
 		return MEMBERSHIP_DISMISSED;
 	if (is_or_follows(f, MEMBERSHIP_LEFT) || f->older)
 		return MEMBERSHIP_LEFT;
-	if (f->ending == ENDING_INNER_TIMEOUT) /* design.md: an inner timeout */
+	/* design.md: an inner timeout */
+	if (f->ending == ENDING_INNER_TIMEOUT && (detached || f->regrouped))
 		return f->regrouped ? MEMBERSHIP_DETACHED : MEMBERSHIP_LEFT;
-	/* A new process of a lingering job stems from a detached one. */
-	if (!detached && !ending_lingers(f->ending))
-		return MEMBERSHIP_ATTACHED;
-	return detached && f->orphan && f->undisturbed ? MEMBERSHIP_LEFT
-						       : MEMBERSHIP_DETACHED;
+	if (detached)
+		return f->orphan && f->undisturbed ? MEMBERSHIP_LEFT
+						   : MEMBERSHIP_DETACHED;
+	/* A new orphan of a lingering job may stem from a detached process. */
+	return ending_lingers(f->ending) && f->orphan && f->is_new
+		   ? MEMBERSHIP_DETACHED
+		   : MEMBERSHIP_ATTACHED;
 }

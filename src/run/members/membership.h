@@ -25,6 +25,7 @@ struct membership_facts {
 	enum membership previous;
 	/* That of its parent, or else of the leader of its session. */
 	enum membership guardian;
+	bool is_new;	/* it has no previous membership */
 	bool orphan;	/* it has no guardian */
 	bool essential; /* it is the main process, or is being stopped */
 	bool older;	/* than the lock, which it has not asked for */

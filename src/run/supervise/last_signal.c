@@ -138,7 +138,8 @@ last_signal_update(struct last_signal *last, const struct loop *l)
 		    moment_later(w->interrupted, moment_load(&page->signalled));
 	lineage_interrupted(&w->lineage, w->interrupted);
 	last->at = ending_lingers(w->ending) ? MOMENT_NEVER : w->interrupted;
-	if (last->ended && is_end_an_interruption(last, l))
+	if (last->ended && w->ending != ENDING_FAILED &&
+	    is_end_an_interruption(last, l))
 		last->at = moment_later(last->at, last->ended_at);
 }
 

@@ -91,6 +91,39 @@ check_ways() {
 	assert_equal "$(cat "$OUT" "$ERR")" '' output
 }
 
+# fails SHELL STATUS: the job starts a process in each way, and its last service only just before its end.
+fails() {
+	start "$1" "idle a & (idle b &); setsid idle c & setsid -f idle d; read -r _ <go; setsid idle e & exit $2"
+	started a b c d
+	echo >go
+	shell_ends
+	wait_until process_gone "$(<call)"
+}
+
+@test "after a failure, what has not detached keeps the lock" {
+	fails dash 1
+	[[ $FORM == @(script|descriptor|link-F) ]] ||
+		grep -q 'has failed; keeping the lock for ' "$ERR" || fail "$CASE: no warning"
+	assert_kept_for a b
+	assert_survivors c d e
+}
+
+# bats test_tags=long
+@test "a reset stops that, and spares the services" {
+	fails bash 1
+	wait_until is_kept_for a
+	on_lock reset -q
+	assert_survivors c d e
+}
+
+# bats test_tags=long
+@test "a step that detaches after the failure frees the lock" {
+	start dash '(exec 3>&- 9>&-; read -r _ <go; setsid -f idle service) & echo $! >step.pid; exit 3'
+	wait_until is_kept_for step
+	echo >go
+	assert_survivors service
+}
+
 # bats test_tags=long
 @test "a service that handles SIGHUP has detached if bash has started it with nohup" {
 	start bash '(nohup server a >log 2>&1 3>&- 9>&- &); nohup server b >log 2>&1 & server c 3>&- 9>&- & wait'
@@ -136,9 +169,9 @@ check_ways() {
 	start dash "$job; exit"
 	started a step
 	kill -ALRM "$(named timeout)"
-	assert_kept_for step
-	assert_survivors a
-	start dash "$job || exit 1"
+	assert_kept_for a step
+	assert_survivors
+	start dash "$job || true"
 	started a step
 	kill -ALRM "$(named timeout)"
 	assert_survivors a step

@@ -87,18 +87,8 @@ assert_survivors() {
 		QUIT 0 daemon
 		HUP 1 daemon
 		HUP 0 worker daemon
-		USR1 1 worker daemon
+		USR1 0 worker daemon
 	EOF
-}
-
-@test "a command that ends undisturbed leaves its processes, even with a status like that of a signal" {
-	for CASE in 0 1 143; do
-		start "$NETFLOCK" "$lock" -c "$BODY"
-		continue_with "exit $CASE"
-		finish
-		assert_status "$CASE"
-		assert_survivors worker daemon
-	done
 }
 
 @test "a daemon that the signal handler starts has time to leave the session" {
@@ -239,16 +229,6 @@ assert_survivors() {
 }
 
 # -------------------------------------------------------------------------------------------------------------- scripts
-
-@test "a script that ends undisturbed releases the lock, and leaves its processes" {
-	for CASE in 0 1; do
-		start_script
-		continue_with "exit $CASE"
-		finish
-		assert_status "$CASE"
-		assert_survivors worker daemon
-	done
-}
 
 # The script's parent does not reap it, so that every kernel shows its status.
 UNREAPED=(sh -c '"$@" & exec sleep 600' sh)

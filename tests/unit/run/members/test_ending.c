@@ -19,14 +19,16 @@
 	assert_int_equal(ending_decide(&(struct ending_facts){ __VA_ARGS__ }), \
 	    ENDING_##ending)
 
-TEST(an_undisturbed_job_leaves_its_processes_whatever_its_status)
+TEST(an_undisturbed_job_has_failed_unless_its_status_is_0)
 {
-	for (int status = 0; status < 256; status++)
+	assert_decides(NORMAL, .wstatus = EXITED(0));
+	assert_decides(NORMAL, .wstatus = EXITED(1), .advisory = true);
+	for (int status = 1; status < 256; status++)
 		if (status != 124)
-			assert_decides(NORMAL, .wstatus = EXITED(status));
+			assert_decides(FAILED, .wstatus = EXITED(status));
 	assert_decides(
 	    NORMAL, .wstatus = -2, .running = true, .kill_all = true);
-	assert_decides(NORMAL, .wstatus = EXITED(1), .received = USR1);
+	assert_decides(FAILED, .wstatus = EXITED(1), .received = USR1);
 }
 
 TEST(a_death_by_any_signal_stops_the_work)
@@ -39,7 +41,8 @@ TEST(a_death_by_any_signal_stops_the_work)
 
 TEST(a_deleted_file_stops_nothing)
 {
-	assert_decides(NORMAL, .wstatus = EXITED(1), .abandoned = true);
+	assert_decides(NORMAL, .abandoned = true);
+	assert_decides(FAILED, .wstatus = EXITED(1), .abandoned = true);
 	assert_decides(UNCERTAIN, .wstatus = SIGKILL, .abandoned = true);
 	assert_decides(UNCERTAIN, .wstatus = UNKNOWN, .waiter_died = true,
 	    .abandoned = true);
@@ -90,7 +93,7 @@ TEST(the_status_of_timeout_matters_only_after_a_normal_end)
 	assert_decides(UNCERTAIN, .wstatus = TIMED_OUT, .unwatched = true,
 	    .to_group = TERM);
 	assert_decides(WAIT_ALL, .wstatus = TIMED_OUT, .wait_all = true);
-	assert_decides(NORMAL, .wstatus = TIMED_OUT, .abandoned = true);
+	assert_decides(INNER_TIMEOUT, .wstatus = TIMED_OUT, .abandoned = true);
 	assert_decides(NORMAL, .wstatus = TIMED_OUT, .running = true);
 }
 
@@ -115,10 +118,10 @@ TEST(so_does_the_failure_of_a_script_after_a_signal)
 {
 	assert_decides(UNCERTAIN, .wstatus = EXITED(1), .unwatched = true,
 	    .to_group = HUP);
-	assert_decides(NORMAL, .wstatus = EXITED(1), .unwatched = true);
+	assert_decides(FAILED, .wstatus = EXITED(1), .unwatched = true);
 	assert_decides(NORMAL, .unwatched = true, .to_group = TERM);
 	assert_decides(UNCERTAIN, .wstatus = EXITED(129), .unwatched = true);
-	assert_decides(NORMAL, .wstatus = EXITED(128), .unwatched = true);
+	assert_decides(FAILED, .wstatus = EXITED(128), .unwatched = true);
 }
 
 TEST(an_end_is_news_if_it_shows_a_signal_that_was_not_seen)
@@ -143,9 +146,9 @@ TEST(a_status_above_128_can_report_a_forwarded_signal)
 {
 	assert_decides(INTERRUPTED, .wstatus = EXITED(128 + 64),
 	    .forwarded = SIGNAL_BIT(64));
-	assert_decides(NORMAL, .wstatus = EXITED(128), .forwarded = UINT64_MAX);
+	assert_decides(FAILED, .wstatus = EXITED(128), .forwarded = UINT64_MAX);
 	assert_decides(
-	    NORMAL, .wstatus = EXITED(128 + 65), .forwarded = UINT64_MAX);
+	    FAILED, .wstatus = EXITED(128 + 65), .forwarded = UINT64_MAX);
 }
 
 TEST(a_wait_status_becomes_that_of_a_shell)

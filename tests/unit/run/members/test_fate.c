@@ -13,12 +13,13 @@ static const struct {
 } expected[ENDING_COUNT] = {
 	[ENDING_NONE] = { "SSSS-", "SSS--" },
 	[ENDING_NORMAL] = { "-----", "-----" },
-	[ENDING_INNER_TIMEOUT] = { "SK---", "SK---" },
+	[ENDING_FAILED] = { "KK---", "KK---" },
+	[ENDING_INNER_TIMEOUT] = { "KK---", "KK---" },
 	[ENDING_UNCERTAIN] = { "SK---", "SK---" },
 	[ENDING_INTERRUPTED] = { "SK---", "SK---" },
 	[ENDING_WAIT_ALL] = { "SSSS-", "SSS--" },
 	[ENDING_STOP_ALL] = { "SSSS-", "SSS--" },
-	[ENDING_LINGERING] = { "SK---", "SK---" },
+	[ENDING_LINGERING] = { "KK---", "KK---" },
 	[ENDING_LINGERING_RESET] = { "SS---", "SS---" },
 };
 

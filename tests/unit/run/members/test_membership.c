@@ -60,19 +60,22 @@ TEST(the_main_process_and_what_is_being_stopped_never_detach)
 	IS(ATTACHED, .essential = true, TIMED_OUT);
 }
 
-TEST(after_a_timeout_only_its_process_group_keeps_the_lock)
+TEST(after_a_timeout_only_a_detached_process_outside_its_group_leaves)
 {
 	IS(DETACHED, TIMED_OUT, .regrouped = true);
 	IS(DETACHED, TIMED_OUT, .regrouped = true, .own_session = true);
-	IS(LEFT, TIMED_OUT);
+	IS(ATTACHED, TIMED_OUT);
 	IS(LEFT, TIMED_OUT, .own_session = true, WAS(DETACHED));
 	IS(LEFT, TIMED_OUT, .regrouped = true, WAS(LEFT));
 }
 
-TEST(a_new_process_of_a_lingering_job_keeps_the_lock)
+TEST(a_new_orphan_of_a_lingering_job_keeps_the_lock)
 {
-	IS(DETACHED, LINGERING, EARLY_ORPHAN);
+	IS(DETACHED, LINGERING, .is_new = true, EARLY_ORPHAN);
 	IS(DETACHED, LINGERING, .own_session = true);
+	IS(ATTACHED, LINGERING, EARLY_ORPHAN);
+	IS(ATTACHED, LINGERING, .is_new = true);
+	IS(ATTACHED, .ending = ENDING_FAILED, .is_new = true, EARLY_ORPHAN);
 	IS(LEFT, LINGERING, BELOW(LEFT));
 }
 

@@ -51,12 +51,38 @@ was_signalled(const struct world *w)
 	return (w->job.got_term | w->job.got_kill) != 0;
 }
 
+static bool
+has_failed(const struct oracle *o, const struct world *w)
+{
+	return o->undisturbed && !o->overtaken && w->job.wstatus != 0 &&
+	       !covers_all(w);
+}
+
+/* The processes that keep the lock in the background, if any do. */
+static unsigned
+keepers(const struct oracle *o, const struct world *w)
+{
+	bool timed_out = w->job.wstatus == STATUS_TIMEOUT << 8;
+
+	if (!has_failed(o, w))
+		return PROCESSES_DETACHED;
+	return PROCESSES_WORKER | (timed_out ? PROCESSES_DETACHED : 0);
+}
+
+/* Whether the worker of a failed job must be stopped for a lost lease. */
+static bool
+loses_worker(const struct oracle *o, const struct world *w)
+{
+	return has_failed(o, w) && w->relies && o->gone && !o->freed &&
+	       !w->policy->warn_only;
+}
+
 /* The live processes that must not run without the lock. */
 static unsigned
 guarded(const struct oracle *o, const struct world *w)
 {
 	if (o->detached == ORACLE_STOPPED && !w->returned)
-		return w->job.alive & PROCESSES_DETACHED;
+		return w->job.alive & keepers(o, w) & w->job.got_term;
 	if (!w->relies || w->returned || (o->undisturbed && !covers_all(w)))
 		return 0;
 	if (covers_all(w) || (o->reasons & SPARING_REASONS) == 0)
@@ -71,12 +97,12 @@ has_detached(const struct oracle *o, const struct world *w)
 	unsigned untouched =
 	    w->job.alive & ~(w->job.got_term | w->job.got_kill);
 
-	if ((untouched & PROCESSES_DETACHED) == 0 || !w->relies ||
-	    w->returned || covers_all(w))
+	if ((untouched & keepers(o, w)) == 0 || !w->relies || w->returned ||
+	    covers_all(w))
 		return false;
 	if (o->detached == ORACLE_SPARED)
 		return true;
-	return o->undisturbed ? w->job.wstatus == STATUS_TIMEOUT << 8
+	return o->undisturbed ? has_failed(o, w)
 			      : (o->reasons & SPARING_REASONS) != 0;
 }
 
@@ -207,6 +233,7 @@ oracle_note_news(struct oracle *o, const struct world *w,
 		o->idle_since = deadline_min(o->idle_since, w->now);
 	} else if (kind == PLAN_ON_LOSS) {
 		expect_loss(o, w, lock == PLAN_RESET || lock == PLAN_LOST);
+		o->freed |= lock == PLAN_RESET;
 		o->reset |= !o->gone;
 	} else if (lock != PLAN_HELD) {
 		o->maybe_lost = o->gone = true;
@@ -263,8 +290,20 @@ oracle_check_actions(struct oracle *o, const struct world *w,
 
 /* A process that was spared gets a stop of its own, with the whole grace. */
 static void
-check_end_of_lingering(struct oracle *o, const struct world *w, int number)
+check_end_of_lingering(
+    struct oracle *o, const struct world *w, int number, unsigned set)
 {
+	/* For a slow keeper, the lease can run out before it reads of a reset.
+	 */
+	bool may_be_lost = loses_worker(o, w) || (o->was_slow && o->gone);
+
+	if (may_be_lost && (set & PROCESSES_DETACHED) == 0) {
+		o->detached = ORACLE_STOPPED;
+		o->term_at = w->now;
+		o->kill_at = deadline_min(
+		    w->now + w->policy->terms.kill_after, w->lease.kill_at);
+		return;
+	}
 	oracle_require(o, !o->gone, "a loss leaves a detached process running");
 	oracle_require(o, w->now >= lingering_ends_at(o, w),
 	    "a detached process gets no signal");
@@ -322,8 +361,11 @@ oracle_check_signal(
 			!w->policy->warn_only;
 	bool reaches_nobody =
 	    o->detached == ORACLE_SPARED && (set & w->job.alive) == 0;
-	bool is_spared = o->detached == ORACLE_SPARED;
-	bool ends_lingering = is_spared && (set & PROCESSES_DETACHED) != 0 &&
+	bool is_spared = o->detached == ORACLE_SPARED ||
+			 (o->detached == ORACLE_UNDECIDED && has_failed(o, w) &&
+			     (set & PROCESSES_DAEMON) == 0 &&
+			     (o->reasons & SPARING_REASONS) == 0);
+	bool ends_lingering = is_spared && (set & keepers(o, w)) != 0 &&
 			      w->keeper != WORLD_KEEPER_GONE;
 
 	oracle_require(o, w->relies, "only a job that has the lock is stopped");
@@ -331,9 +373,11 @@ oracle_check_signal(
 		check_backstop_signal(o, w, number, set);
 		return;
 	}
+	if (!is_spared && o->detached == ORACLE_UNDECIDED && has_failed(o, w))
+		o->overtaken = true;
 	if (ends_lingering)
-		check_end_of_lingering(o, w, number);
-	else if ((w->job.alive & ~set & PROCESSES_DETACHED) != 0)
+		check_end_of_lingering(o, w, number, set);
+	else if ((w->job.alive & ~set & keepers(o, w)) != 0)
 		o->detached = ORACLE_SPARED;
 	if (number == SIGTERM) {
 		oracle_require(o,
@@ -584,7 +628,7 @@ static bool
 is_over(const struct oracle *o, const struct world *w)
 {
 	bool normal = o->undisturbed && o->reasons == 0 && !covers_all(w) &&
-		      w->job.wstatus != STATUS_TIMEOUT << 8;
+		      w->job.wstatus == 0;
 	bool empty = w->job.wstatus != -1 && w->job.alive == 0 &&
 		     (w->policy->foreground || !o->overdue);
 
@@ -706,6 +750,11 @@ oracle_check_end(struct oracle *o, const struct world *w)
 		return;
 	oracle_require(o, (guarded(o, w) & ~w->job.got_kill) == 0,
 	    "no job is left without a supervisor");
+	if (loses_worker(o, w) && o->takeover_status == 0 && !o->overdue &&
+	    !w->returned)
+		oracle_require(o,
+		    (w->job.alive & ~w->job.got_kill & PROCESSES_WORKER) == 0,
+		    "a lost lease stops the worker of a failed job");
 	if (has_detached(o, w) && w->policy->locked)
 		oracle_require(o, o->gone && (o->reports & report),
 		    "a detached process is left only after a loss, which is "

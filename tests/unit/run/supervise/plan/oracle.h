@@ -23,7 +23,7 @@ enum oracle_reason {
 	ORACLE_SHUTDOWN = 1 << 5
 };
 
-/* What has become of the detached process. */
+/* What has become of the processes that keep the lock in the background. */
 enum oracle_fate {
 	ORACLE_UNDECIDED, /* a loss or a time limit stops it with the job */
 	ORACLE_SPARED,
@@ -46,10 +46,11 @@ struct oracle {
 	int takeover_status;   /* for the keeper's failure; or 0 */
 	bool takeover_certain; /* the job was running then */
 	bool undisturbed;      /* the main process has exited by itself */
-	bool lost;	       /* netflock must report a loss ... */
-	bool maybe_lost;       /* ... or may do so */
-	bool gone;	       /* it knows that others may have the lock */
-	bool delayed;	       /* time has passed without a working keeper */
+	bool overtaken;	 /* ... but a stop has begun before netflock saw that */
+	bool lost;	 /* netflock must report a loss ... */
+	bool maybe_lost; /* ... or may do so */
+	bool gone;	 /* it knows that others may have the lock */
+	bool delayed;	 /* time has passed without a working keeper */
 	bool keeper_hangs;     /* ... which excuses only a short delay */
 	bool frozen, was_slow; /* then only the lease sets a deadline */
 	bool overdue;	/* the front has killed a keeper for being late */
@@ -57,6 +58,7 @@ struct oracle {
 	bool outage;	/* time has passed while no renewal could succeed */
 	bool hung;	/* the renewal, throughout the last sleep */
 	bool reset;	/* netflock knows of one that excludes others */
+	bool freed;	/* ... or of one that does not */
 	bool release_sent;
 };
 

@@ -84,15 +84,15 @@ static unsigned
 fated(const struct simulation_loop *l, enum fate fate)
 {
 	enum ending ending = l->plan.ending;
-	/* After an inner timeout, the worker has left. */
-	bool has_left = l->plan.main_ending == ENDING_INNER_TIMEOUT;
+	/* A failure is no interruption, so a detached orphan leaves. */
+	bool has_left = l->plan.main_ending == ENDING_FAILED;
 	const struct {
 		unsigned set;
 		enum membership membership;
 	} members[] = { { PROCESSES_MAIN, MEMBERSHIP_ATTACHED },
-		{ PROCESSES_WORKER,
-		    has_left ? MEMBERSHIP_LEFT : MEMBERSHIP_ATTACHED },
-		{ PROCESSES_DETACHED, MEMBERSHIP_DETACHED },
+		{ PROCESSES_WORKER, MEMBERSHIP_ATTACHED },
+		{ PROCESSES_DETACHED,
+		    has_left ? MEMBERSHIP_LEFT : MEMBERSHIP_DETACHED },
 		{ PROCESSES_DAEMON, MEMBERSHIP_LEFT } };
 	unsigned set = 0;
 
@@ -273,7 +273,8 @@ examine_keeper(struct simulation *s, struct plan_event *e)
 	if (e->blocked_at == 0 && !front->overdue)
 		return;
 	e->ended = w->job.wstatus != -1;
-	e->empty = e->ended && w->policy->foreground && w->job.alive == 0;
+	e->empty = e->ended && w->job.alive == 0 &&
+		   (w->policy->foreground || front->replaced_hung);
 	e->end = end_facts(s);
 }
 

@@ -17,8 +17,8 @@
 
 #include "base/message.h"
 #include "base/owner.h"
+#include "lock/aliases.h"
 #include "lock/lock.h"
-#include "run/aliases.h"
 #include "run/fdlock.h"
 #include "run/job_spec.h"
 #include "run/supervise/plan.h"

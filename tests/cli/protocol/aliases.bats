@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=protocol
-# A name that is a path with a link also locks the resolved path.  unit/run/test_aliases.c has duplicates and limits.
+# A name that is a path with a link also locks the resolved path.  unit/lock/test_aliases.c has duplicates and limits.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
 load ../common
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/aliases.h"
+#include "lock/aliases.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=protocol sanitized limit=60 */
-#include "run/aliases.h"
+#include "lock/aliases.h"
 
 #include <stdio.h>
 

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * A name that is an absolute path has an alias if it resolves to another path,
- * which is the name that a descriptor of that file locks.  A request acquires
- * the aliases of its names as further locks (rules.md: an alias).
+ * The locks that a name stands for: that of the name itself, and that of its
+ * alias if it has one (rules.md: an alias).  The alias is the resolved path,
+ * which is the name that a descriptor of that file locks.
+ *
+ * A dead mount delays these functions until UNTIL.  From then on, no path is
+ * resolved in this process.
  */
 #ifndef ALIASES_H
 #define ALIASES_H
@@ -19,12 +22,27 @@ struct aliases {
 	char text[LIMIT_NAMES + LOCK_NAMES_MAX];
 };
 
+/* Whether the locks of BACKEND, which may be NULL, have aliases. */
+bool aliases_are_supported(const struct lock_backend *backend);
+/* Whether NAME begins with "/", "./" or "../". */
+bool aliases_is_path(const char *name);
+/* Whether F may come from a cluster or an ACL that refuses an alias. */
+bool aliases_are_refused(const struct failure *f);
+
+/*
+ * Return PATH resolved, or NULL if that is too long for a name.  It is relative
+ * to DIRECTORY, or to the current one if that is NULL.  The next call of any of
+ * these three functions overwrites the result.
+ */
+const char *aliases_resolve(
+    const char *path, const char *directory, int64_t until);
+/* The same for the alias of NAME; NULL if it has none. */
+const char *aliases_of(const char *name, const char *directory, int64_t until);
 /*
  * Fill A for the names of REQUEST.  An alias is left out if the request has it
- * already, if it would exceed a limit, or if a dead mount has not resolved it
- * by UNTIL.  Call this once per process.
+ * already, or if it would exceed a limit.
  */
-void aliases_find(
-    struct aliases *a, const struct lock_request *request, int64_t until);
+void aliases_find(struct aliases *a, const struct lock_request *request,
+    const char *directory, int64_t until);
 
 #endif

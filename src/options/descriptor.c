@@ -9,6 +9,7 @@
 
 #include "base/message.h"
 #include "base/os/proc.h"
+#include "lock/aliases.h"
 #include "lock/file/file_wait.h"
 #include "options/inner.h"
 
@@ -88,8 +89,10 @@ void
 options_descriptor_warn(const struct options *o)
 {
 	const char *name = o->operands.name;
+	bool has_alias =
+	    aliases_is_path(name) && aliases_are_supported(o->server.backend);
 
-	if (name[0] != '/' && strchr(name, '/') != NULL &&
+	if (!has_alias && name[0] != '/' && strchr(name, '/') != NULL &&
 	    access(name, F_OK) == 0)
 		message_say(MESSAGE_WARNING, name,
 		    "this NAME is a relative path, and another spelling of "

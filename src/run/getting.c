@@ -389,9 +389,7 @@ drop_detached(struct job *job, struct failure *f)
 static bool
 drop_aliases(struct job *job, bool answered, struct failure *f)
 {
-	bool refused = f->status == STATUS_CONFIG || f->status == STATUS_REFUSED;
-
-	if (answered || !refused ||
+	if (answered || !aliases_are_refused(f) ||
 	    job->lock->want.with_count == job->spec->lock.with_count)
 		return false;
 	job->aliases.count = 0;

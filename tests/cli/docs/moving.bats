@@ -94,9 +94,9 @@ in_own_system() {
 	assert_ran 'shell -c true'
 	run flock ./job flock -n "$PWD/job" true
 	assert_status 1
-	try ./job "$NETFLOCK" -n "$PWD/job" flock -n job true
+	try ./job "$NETFLOCK" -n job flock -n job true
 	assert_status 0
-	assert_said_only relative-name lock=./job
+	assert_silent
 	run flock job ./none
 	assert_status 69
 	run -127 netflock job ./none

@@ -18,7 +18,6 @@ names() {
 @test "every name is a lock of its own: all are held at once, each keeps its own out" {
 	local name pids=() i
 	names
-	cd "$BATS_TEST_TMPDIR" || return # '../x' gives a warning if that file exists
 	mkfifo "$BATS_TEST_TMPDIR/go"
 	for i in "${!NAMES[@]}"; do
 		"$NETFLOCK" "${NAMES[i]}" -- sh -c ": >'$BATS_TEST_TMPDIR/up.$i'; read -r x <'$BATS_TEST_TMPDIR/go'" 3>&- 4>&- 2>"$BATS_TEST_TMPDIR/err.$i" &
@@ -32,7 +31,8 @@ names() {
 		assert_stderr_lines 1
 		! grep -q $'[\001-\010\013-\037\177]' <<<"$stderr" || fail "control characters: $stderr"
 	done
-	assert_equal "$($R --raw KEYS 'netflock:*' | tr '\n' ' ' | grep -o 'netflock:{' | wc -l)" $((2 * ${#NAMES[@]})) "locks and summaries"
+	assert_equal "$($R --raw KEYS 'netflock:*' | tr '\n' ' ' | grep -o 'netflock:{' | wc -l)" $((2 * ${#NAMES[@]} + 1)) \
+		"locks, summaries, and the resolved path of ../x"
 	exec 9<>"$BATS_TEST_TMPDIR/go"
 	for i in "${pids[@]}"; do echo x >&9; done
 	for i in "${pids[@]}"; do finish "$i"; assert_status 0; done

@@ -175,15 +175,16 @@ two_of_ours() { [ "$(ours | wc -l)" = 2 ]; }
 # A pending connection has the address of the listener.
 pinged_or_gone() { [ "$(grep -c '@netflock/.*/11$' /proc/net/unix)" -ge 2 ] || process_gone "$1"; }
 
-@test "run and acquire warn if NAME is a relative path with a slash to a file that exists" {
-	local name warning="this NAME is a relative path, and another spelling of that path is another lock: use the absolute path"
-	try ./file echo ran
+@test "run and acquire warn if NAME is a relative path with a slash to a file that exists, and only that spelling is locked" {
+	local name
+	try --protocol redis-py ./file echo ran
 	assert_equal "$status $output" "0 ran"
-	assert_stderr_matches "^netflock: \./file: (warning: )?$warning\$"
-	try acquire -t 2s "../${PWD##*/}/file"
+	assert_said_only relative-name lock=./file
+	mkdir -p jobs/backup
+	try acquire -t 2s jobs/backup
 	assert_status 0
-	assert_stderr_matches "$warning\$"
-	for name in "$FILE" file jobs/none; do
+	assert_said_only relative-name lock=jobs/backup
+	for name in "$FILE" ./file "../${PWD##*/}/file" file jobs/none; do
 		try "$name" true
 		assert_status 0
 		assert_silent

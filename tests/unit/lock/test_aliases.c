@@ -28,6 +28,7 @@ static const struct {
 	{ .name = "/v/a", .locks = "/run/a " },
 	{ .name = "/run/a", .locks = "" },
 	{ .name = "av/a", .locks = "" },
+	{ .name = ".v/a", .locks = "" },
 	{ .name = "job", .with = { "/v/a", "b" }, .locks = "/v/a b /run/a " },
 	{ .name = "/v/a", .with = { "/v/b" }, .locks = "/v/b /run/a /run/b " },
 	{ .name = "/v/a", .with = { "/run/a" }, .locks = "/run/a " },
@@ -44,7 +45,7 @@ TEST(each_resolved_path_is_added_once)
 
 		while (want.with[want.with_count] != NULL)
 			want.with_count++;
-		aliases_find(&aliases, &want, DEADLINE_NEVER);
+		aliases_find(&aliases, &want, NULL, DEADLINE_NEVER);
 		for (size_t n = 0; n < want.with_count + aliases.count; n++)
 			text_format(&locks, "%s ", aliases.with[n]);
 		assert_string_equal(text_string(&locks), requests[i].locks);
@@ -84,7 +85,7 @@ TEST(an_alias_that_exceeds_a_limit_is_left_out)
 		snprintf(
 		    name, sizeof(name), "/v/%0*d", sizes[i].name_len - 3, 0);
 		snprintf(other, sizeof(other), "%0*d", sizes[i].with_len, 0);
-		aliases_find(&aliases, &want, DEADLINE_NEVER);
+		aliases_find(&aliases, &want, NULL, DEADLINE_NEVER);
 		assert_int_equal(aliases.count, sizes[i].aliases);
 	}
 }

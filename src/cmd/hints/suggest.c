@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "cmd/hints/suggest.h"
 
-#include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/message.h"
 #include "base/text/span.h"
@@ -16,6 +15,7 @@
 #include "cmd/hints/candidates.h"
 #include "cmd/hints/lookup.h"
 #include "cmd/hints/protocols.h"
+#include "lock/aliases.h"
 #include "lock/operator.h"
 #include "options/hint.h"
 
@@ -75,21 +75,18 @@ suggest_see_name(struct suggest *s, const char *name, bool in_use)
 
 /* The name that a descriptor of PATH has.  The file may be on another host. */
 static const char *
-resolve(const char *path, char dst[static PATH_MAX])
+resolve(const char *path, int64_t until)
 {
+	const char *resolved = aliases_resolve(path, NULL, until);
 	char directory[LIMIT_NAME + 1];
 	struct span file;
 	struct span parent = span_before_last(span_of(path), '/', &file);
-	size_t len;
 
-	if (realpath(path, dst) != NULL)
-		return dst;
 	snprintf(directory, sizeof(directory), "%.*s", SPAN_ARGS(parent));
-	if (realpath(directory, dst) == NULL)
+	if (resolved == NULL ||
+	    (access(path, F_OK) == -1 && access(directory, F_OK) == -1))
 		return NULL;
-	len = strlen(dst);
-	snprintf(dst + len, PATH_MAX - len, "/%.*s", SPAN_ARGS(file));
-	return dst;
+	return resolved;
 }
 
 static bool
@@ -241,16 +238,15 @@ records_no_runs(const struct search *s)
 static void
 answer(struct suggest *request, const struct lookup *lookup, const char *name)
 {
-	char path[PATH_MAX];
-	struct search s = { .request = request,
-		.lookup = lookup,
-		.candidates = {
-		    .typed = name, .resolved = resolve(name, path) } };
+	struct search s = {
+		.request = request, .lookup = lookup, .candidates.typed = name
+	};
 	struct text meant = { 0 };
 
 	s.protocols = protocols_suggest(lookup->server, request->query, name);
 	if (s.protocols.has_lock)
 		return;
+	s.candidates.resolved = resolve(name, lookup->until);
 	gather(&s);
 	candidates_describe(&s.candidates, &meant);
 	if (meant.len > 0 && !meant.failed)

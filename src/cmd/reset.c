@@ -190,6 +190,9 @@ cmd_reset(const struct options *o)
 
 	cmd_ignore_write_signals();
 	status = revoke_begin(r);
+	/* Whoever holds only the alias is no run of the job to retire. */
+	if (status == STATUS_OK && !reset.retire)
+		status = query_find_aliases(&r->server, &query);
 	if (status == STATUS_OK && reset.retire) {
 		status = selection_find(&jobs, &query);
 		reset.names = (const char *const *)jobs.names;

@@ -104,6 +104,10 @@ find_or_recall(struct lookup *l)
 	if (status != STATUS_OK ||
 	    (l->holder != NULL && l->holder->state != SNAPSHOT_COOLING))
 		return status;
+	/* Only now, so that a dead mount does not delay the usual call. */
+	status = query_find_aliases(&l->server, &l->query);
+	if (status != STATUS_OK)
+		return status;
 	return operator_recall(&l->server, l->name) ? find(l) : STATUS_OK;
 }
 

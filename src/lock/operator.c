@@ -2,15 +2,24 @@
 #include "lock/operator.h"
 
 #include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/time/deadline.h"
 #include "base/error/failure.h"
 #include "base/text/seen.h"
+#include "lock/aliases.h"
 #include "lock/backend.h"
 #include "redis/topology/nodes.h"
 #include "redis/session/session.h"
 #include "redis/url/addresses.h"
+
+struct operator_alias {
+	const char *name;
+	char path[LIMIT_NAME + 1];
+	bool refused;
+};
 
 int
 operator_open(struct operator *a, const struct session_settings *settings,
@@ -47,6 +56,42 @@ operator_close(struct operator *a)
 	session_free(a->session);
 	a->session = NULL;
 	text_free(&a->unreachable);
+	free(a->aliases);
+	a->aliases = NULL;
+	a->alias_count = 0;
+}
+
+int
+operator_find_aliases(struct operator *a, const char *const *names,
+    size_t count, struct failure *f)
+{
+	int64_t until = deadline_now() + a->connect_ns;
+
+	if (count == 0 || !aliases_are_supported(a->backend))
+		return 0;
+	a->aliases = calloc(count, sizeof(*a->aliases));
+	if (a->aliases == NULL)
+		return failure_set(f, STATUS_OS, "out of memory");
+	for (size_t i = 0; i < count; i++) {
+		struct operator_alias *alias = &a->aliases[a->alias_count];
+		const char *path = aliases_of(names[i], NULL, until);
+
+		if (path == NULL)
+			continue;
+		alias->name = names[i];
+		snprintf(alias->path, sizeof(alias->path), "%s", path);
+		a->alias_count++;
+	}
+	return 0;
+}
+
+static struct operator_alias *
+alias_of(const struct operator *a, const char *name)
+{
+	for (size_t i = 0; i < a->alias_count; i++)
+		if (strcmp(a->aliases[i].name, name) == 0)
+			return a->aliases[i].refused ? NULL : &a->aliases[i];
+	return NULL;
 }
 
 bool
@@ -108,8 +153,8 @@ must_ask(struct operator *a, enum result *result)
 	return true;
 }
 
-enum result
-operator_inspect(struct operator *a, const char *name, int waiters,
+static enum result
+inspect(struct operator *a, const char *name, int waiters,
     struct snapshot *in, struct failure *f)
 {
 	enum result result = RESULT_PENDING;
@@ -119,12 +164,43 @@ operator_inspect(struct operator *a, const char *name, int waiters,
 	return result;
 }
 
+enum result
+operator_inspect(struct operator *a, const char *name, int waiters,
+    struct snapshot *in, struct failure *f)
+{
+	struct operator_alias *alias = alias_of(a, name);
+	enum result result = inspect(a, name, waiters, in, f);
+	struct failure why = { .status = STATUS_INTERNAL };
+	struct snapshot other;
+
+	if (result != RESULT_OK || alias == NULL)
+		return result;
+	/* Only the list of its waiters shows which of them IN has counted. */
+	a->alias_of = name;
+	result = inspect(a, alias->path, SNAPSHOT_LISTED, &other, &why);
+	a->alias_of = NULL;
+	if (result == RESULT_OK) {
+		snapshot_add_alias(in, &other);
+		return snapshot_end(in, f);
+	}
+	alias->refused = result == RESULT_FAILED && aliases_are_refused(&why);
+	if (alias->refused)
+		return RESULT_OK;
+	snapshot_free(in);
+	*f = why;
+	return result;
+}
+
 bool
 operator_recall(struct operator *a, const char *name)
 {
+	const struct operator_alias *alias = alias_of(a, name);
+
 	if (a->backend->operator->recall == NULL)
 		return false;
 	a->backend->operator->recall(a, name);
+	if (alias != NULL)
+		a->backend->operator->recall(a, alias->path);
 	return true;
 }
 
@@ -139,6 +215,28 @@ operator_history(struct operator *a, const char *name,
 	return result;
 }
 
+/* What the lock of the name itself does not have, its alias may have. */
+static enum result
+reset(struct operator *a, struct operator_removal *removal, struct failure *f)
+{
+	const struct operator_alias *alias = alias_of(a, removal->name);
+	enum result result = a->backend->operator->reset(a, removal, f);
+	struct operator_removal rest = *removal;
+
+	if (result != RESULT_OK || alias == NULL || removal->count > 0)
+		return result;
+	rest.name = alias->path;
+	rest.waiters -= removal->home;
+	result = a->backend->operator->reset(a, &rest, f);
+	if (result != RESULT_OK)
+		return result;
+	rest.name = removal->name;
+	rest.waiters = removal->waiters;
+	rest.home += removal->home;
+	*removal = rest;
+	return RESULT_OK;
+}
+
 enum result
 operator_reset(
     struct operator *a, struct operator_removal *removal, struct failure *f)
@@ -147,7 +245,7 @@ operator_reset(
 	bool before = false; /* a request went out whose reply never came */
 
 	while (must_ask(a, &result)) {
-		result = a->backend->operator->reset(a, removal, f);
+		result = reset(a, removal, f);
 		/* It is gone: the request before may well have done that. */
 		if (result == RESULT_OK && before && removal->count == 0)
 			removal->count = 1;
@@ -200,6 +298,8 @@ enum result
 operator_extend(
     struct operator *a, struct operator_extension *extension, struct failure *f)
 {
+	const struct operator_alias *alias = alias_of(a, extension->name);
+	struct operator_extension other = *extension;
 	enum result result = RESULT_PENDING;
 
 	if (a->backend->operator->extend == NULL) {
@@ -208,6 +308,12 @@ operator_extend(
 	}
 	while (must_ask(a, &result))
 		result = a->backend->operator->extend(a, extension, f);
+	if (result != RESULT_OK || alias == NULL || extension->ours)
+		return result;
+	other.name = alias->path;
+	for (result = RESULT_PENDING; must_ask(a, &result);)
+		result = a->backend->operator->extend(a, &other, f);
+	extension->ours = other.ours;
 	return result;
 }
 

@@ -25,6 +25,7 @@ struct snapshot;
 struct snapshot_runs;
 struct lock_backend;
 struct nodes;
+struct operator_alias;
 struct roster;
 struct roster_jobs;
 struct roster_request;
@@ -52,7 +53,10 @@ struct operator {
 	/* The nodes that operator_enlist() leaves out (unreachable.h). */
 	struct text unreachable;
 	struct failure node_failure; /* of the last of them */
+	struct operator_alias *aliases; /* see operator_find_aliases() */
+	size_t alias_count;
 	/* The call under way: */
+	const char *alias_of; /* it inspects the alias of this name; or NULL */
 	int64_t start;	  /* of the time for all its requests ... */
 	int64_t until;	  /* ... and its end */
 	int64_t deadline; /* of the present one */
@@ -66,6 +70,14 @@ struct operator {
 int operator_open(struct operator *a, const struct session_settings *settings,
     struct failure *f);
 void operator_close(struct operator *a);
+/*
+ * From now on, to inspect, recall, reset or extend one of NAMES includes its
+ * alias (aliases.h), unless the server would refuse that to a run.  NAMES
+ * outlive A.  Call this once, after operator_open(); a dead mount delays it by
+ * the connect timeout.  Returns 0, or -1 with F set.
+ */
+int operator_find_aliases(struct operator *a, const char *const *names,
+    size_t count, struct failure *f);
 /* For a backend that has made progress: the time for retries begins anew. */
 void operator_renew_patience(struct operator *a);
 /* Calls end when FD is readable; -1 for never. */

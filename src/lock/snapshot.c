@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "lock/snapshot.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "base/text/span.h"
 #include "lock/lock.h"
 
 /* ------------------------------------------------------------------ */
@@ -127,6 +130,74 @@ snapshot_end(struct snapshot *in, struct failure *f)
 	return lock_fail(f, STATUS_OS, "out of memory");
 }
 
+/* Whether NAMES lack that of IN.  If they are none, they become the alias. */
+static bool
+has_only_alias(struct snapshot *in, struct snapshot_names *names)
+{
+	struct snapshot_text name;
+	char key[LIMIT_NAME + sizeof("{}")];
+
+	for (size_t at = 0; snapshot_name(names, &at, &name);)
+		if (span_is((struct span){ name.data, name.len }, in->name))
+			return false;
+	snprintf(key, sizeof(key), "{%s}", in->alias->name);
+	if (names->list.len == 0)
+		*names = (struct snapshot_names){ snapshot_string(in, key), 1 };
+	return true;
+}
+
+static void
+insert_holder(struct snapshot *in, struct snapshot_holder h)
+{
+	size_t at = in->holder_count;
+
+	h.failed = false; /* its run is that of another job */
+	snapshot_add_holder(in, &h);
+	for (; !in->failed && at > 0 && in->holders[at - 1].held_ms < h.held_ms;
+	    at--) {
+		in->holders[at] = in->holders[at - 1];
+		in->holders[at - 1] = h;
+	}
+}
+
+static void
+insert_waiter(struct snapshot *in, struct snapshot_waiter w)
+{
+	size_t at = in->waiter_count;
+
+	snapshot_add_waiter(in, &w);
+	for (; !in->failed && at > 0 &&
+	    in->waiters[at - 1].waiting_ms < w.waiting_ms; at--) {
+		in->waiters[at] = in->waiters[at - 1];
+		in->waiters[at - 1] = w;
+	}
+}
+
+void
+snapshot_add_alias(struct snapshot *in, struct snapshot *alias)
+{
+	in->alias = malloc(sizeof(*alias));
+	if (in->alias == NULL) {
+		in->failed = true;
+		snapshot_free(alias);
+		return;
+	}
+	*in->alias = *alias;
+	for (size_t i = 0; i < alias->holder_count; i++)
+		if (has_only_alias(in, &alias->holders[i].names))
+			insert_holder(in, alias->holders[i]);
+	for (size_t i = 0; i < alias->waiter_count; i++)
+		if (has_only_alias(in, &alias->waiters[i].names))
+			insert_waiter(in, alias->waiters[i]);
+	/* The totals include the clients that a list has no room for. */
+	in->holder_count = MIN(in->holder_count, SNAPSHOT_LISTED);
+	in->waiter_count = MIN(in->waiter_count, SNAPSHOT_LISTED);
+	if (alias->holder_total > SNAPSHOT_LISTED)
+		in->holder_total = MAX(in->holder_total, alias->holder_total);
+	in->waiting = MAX(in->waiting, alias->waiting);
+	in->hold_ms = MAX(in->hold_ms, alias->hold_ms);
+}
+
 void
 snapshot_runs_free(struct snapshot_runs *runs)
 {
@@ -163,6 +234,9 @@ snapshot_free(struct snapshot *in)
 		free(in->copies);
 		in->copies = next;
 	}
+	if (in->alias != NULL)
+		snapshot_free(in->alias);
+	free(in->alias);
 	reply_free(in->reply);
 	free(in->holders);
 	free(in->waiters);

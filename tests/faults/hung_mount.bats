@@ -77,6 +77,10 @@ each_form_stops() { for form in command script descriptor link; do stops "$form"
 	stop_process "$SHARE"
 	try -n --connect-timeout "$(stretch 500)ms" "$PWD/share/lock" -- echo ran
 	assert_equal "$status:$output:$stderr" 0:ran:
+	for words in 'status -q' reset; do
+		# shellcheck disable=SC2086
+		run -1 netflock $words --connect-timeout "$(stretch 500)ms" ./share/lock "$PWD/share/lock"
+	done
 }
 
 @test "a reset stops the job" { each_form_stops reset; }

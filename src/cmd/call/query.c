@@ -47,3 +47,13 @@ query_open(struct operator *server, const struct query *q)
 		return STATUS_OK;
 	return cmd_fail(NULL, &f);
 }
+
+int
+query_find_aliases(struct operator *server, const struct query *q)
+{
+	struct failure f;
+
+	if (operator_find_aliases(server, q->names, q->name_count, &f) == 0)
+		return STATUS_OK;
+	return cmd_fail(NULL, &f);
+}

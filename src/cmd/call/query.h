@@ -34,5 +34,7 @@ struct query query_of(const struct options *o);
  * after a message; operator_close() in any case.
  */
 int query_open(struct operator* server, const struct query *q);
+/* Then let each name of Q include its alias.  It returns the same. */
+int query_find_aliases(struct operator* server, const struct query *q);
 
 #endif

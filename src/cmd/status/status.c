@@ -71,6 +71,8 @@ cmd_status(const struct options *o)
 	cmd_ignore_write_signals();
 	status = query_open(&server, &query);
 	if (status == STATUS_OK)
+		status = query_find_aliases(&server, &query);
+	if (status == STATUS_OK)
 		status = query.quiet && !scope_is_check(scope_of(&mode))
 			     ? all_held(&server, &query)
 			     : list_once(&server, &query, &mode);

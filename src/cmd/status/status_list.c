@@ -19,8 +19,6 @@
 #include "cmd/call/target.h"
 #include "lock/operator.h"
 
-#define WAITERS_MAX 500 /* the script tells of no more */
-
 /* A name that no lock has, and that is a pattern. */
 struct status_glob {
 	const char *text;
@@ -145,7 +143,7 @@ static enum result
 list_matches(struct status_list *l, const char *match, struct failure *f)
 {
 	struct operator_walk walk = {
-		.waiters = listing_needs_waiters(l->out) ? WAITERS_MAX : 0,
+		.waiters = listing_needs_waiters(l->out) ? SNAPSHOT_LISTED : 0,
 		.exact = l->of_jobs || l->for_hints,
 		.match = match,
 		.found = found,
@@ -287,7 +285,7 @@ list_name(struct status_list *l, const char *name, bool may_be_glob,
 	bool literal;
 
 	l->server->summaries = true;
-	result = operator_inspect(l->server, name, WAITERS_MAX, &lock, f);
+	result = operator_inspect(l->server, name, SNAPSHOT_LISTED, &lock, f);
 	if (result == RESULT_FAILED &&
 	    target_is_crontab_instead(l->server, name, f))
 		snapshot_begin(&lock, name);

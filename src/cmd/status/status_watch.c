@@ -271,15 +271,20 @@ status_watch(const struct query *query, const struct status_mode *mode)
 	int status, number;
 
 	w.tty = isatty(STDOUT_FILENO) == 1 && !query->json && !mode->names_only;
-	if (signals_take(&w.signals) == -1 ||
-	    signals_watch_children(&w.signals) == -1 ||
-	    signals_watch_stops(&w.signals) == -1) {
-		message_error(NULL, "cannot set up signal handling: %m");
-		return STATUS_OS;
-	}
 	status = query_open(&server, query);
-	if (status != STATUS_OK)
+	/* Before the signals are blocked: they end the wait for a dead mount. */
+	if (status == STATUS_OK)
+		status = query_find_aliases(&server, query);
+	if (status == STATUS_OK && (signals_take(&w.signals) == -1 ||
+	    signals_watch_children(&w.signals) == -1 ||
+	    signals_watch_stops(&w.signals) == -1)) {
+		message_error(NULL, "cannot set up signal handling: %m");
+		status = STATUS_OS;
+	}
+	if (status != STATUS_OK) {
+		operator_close(&server);
 		return status;
+	}
 	operator_interrupt(&server, w.signals.fd);
 	enter(&w);
 	number = watch(&w, &server);

@@ -46,16 +46,12 @@ ask_as_resetter() {
 }
 
 @test "a path with a link leads to the lock of the descriptor, also without the file and without SCAN" {
-	local command
 	mkdir run
 	ln -s run var
 	exec 9>var/sync
 	netflock -n 9
-	for command in status history reset; do
-		ask $command "$PWD/var/sync"
-		assert_suggests "$PWD/var/sync" "'$PWD/run/sync' (in use)"
-	done
-	netflock status -q "$PWD/run/sync"
+	ask history "$PWD/var/sync"
+	assert_suggests "$PWD/var/sync" "'$PWD/run/sync' (in use)"
 	exec 9>&-
 	wait_until is_released "$PWD/run/sync"
 	hold "$PWD/run/elsewhere"

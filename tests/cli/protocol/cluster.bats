@@ -33,7 +33,10 @@ slots_served() { [ "$($R GET x)" = "" ]; }
 	try -n "$path" "$NETFLOCK" status -q "$path"
 	assert_status 0
 	assert_silent
+	run -1 netflock status -q "$path"
+	run -1 netflock reset "$path"
 	release_holder
+	assert_status 0
 	run -127 netflock "$path" ./absent
 	try history --failed "$path"
 	assert_output_line '.* 127 +./absent'

@@ -82,23 +82,64 @@ is_new(struct outlook *o, struct text *key)
 	return added;
 }
 
-void
-outlook_add_obstacle(
-    struct outlook *o, enum outlook_obstacle why, struct snapshot_text name)
+/* LABEL is unique to GROUP. */
+static void
+add_name(struct outlook *o, struct outlook_group *group, const char *label,
+    struct snapshot_text name)
 {
-	struct outlook_group *group;
 	struct text key = { 0 };
 
-	if (o == NULL || why == OUTLOOK_NONE)
-		return;
-	group = &o->busy[why];
-	PRINT(&key, obstacles[why].advice, "\n", name);
+	PRINT(&key, label, "\n", name);
 	if (!is_new(o, &key))
 		return;
 	PRINT(&group->names, group->count > 0 ? ", " : "", name);
 	o->failed |= group->names.failed;
 	if (++group->count <= FEW_NAMES)
 		group->short_len = group->names.len;
+}
+
+void
+outlook_add_target(struct outlook *o, struct snapshot_text name)
+{
+	add_name(o, &o->targets, "target", name);
+}
+
+void
+outlook_add_other(struct outlook *o, struct snapshot_text name)
+{
+	add_name(o, &o->others, "other", name);
+}
+
+/* --now spares detached processes, but a snapshot cannot tell them apart. */
+static const char *
+fate_of_survivors(const struct snapshot_holder *h, bool now)
+{
+	if (now && h->endless)
+		return "--now cannot free this lock";
+	if (now)
+		return "with --now they may be left running";
+	if (h->state == SNAPSHOT_REVOKED)
+		return "an earlier reset has not stopped them yet";
+	return "the reset stops them";
+}
+
+void
+outlook_add_holder(struct outlook *o, const struct snapshot *lock,
+    const struct snapshot_holder *h, bool now)
+{
+	if (h->survivors.len == 0 || h->state == SNAPSHOT_COOLING)
+		return;
+	PRINT(&o->kept, AS_NAME(lock), ": kept for ", h->survivors, " on ",
+	    h->owner.host, "; ", fate_of_survivors(h, now), "\n");
+	o->failed |= o->kept.failed;
+}
+
+void
+outlook_add_obstacle(
+    struct outlook *o, enum outlook_obstacle why, struct snapshot_text name)
+{
+	if (o != NULL && why != OUTLOOK_NONE)
+		add_name(o, &o->busy[why], obstacles[why].advice, name);
 }
 
 /* A waiter for several locks is in the queue of each. */
@@ -142,21 +183,32 @@ outlook_add_waiters(
 }
 
 static void
-put_group(struct text *out, const struct outlook_group *group,
-    enum outlook_obstacle why, enum outlook_use use)
+put_names(struct text *out, const struct outlook_group *group, const char *lead,
+    enum outlook_use use)
 {
 	bool is_cut = use != OUTLOOK_PREVIEW && group->count > FEW_NAMES;
-	const char *verb = group->count == 1 ? "stays" : "stay";
 
-	text_format(out, "%zu lock%s %s busy (%s): ", group->count,
-	    group->count == 1 ? "" : "s",
-	    obstacles[why].is_uncertain ? "may stay" : verb,
-	    obstacles[why].advice);
+	if (group->count == 0)
+		return;
+	text_put(out, lead);
 	text_add(out, group->names.data,
 	    is_cut ? group->short_len : group->names.len);
 	if (is_cut)
 		text_format(out, " and %zu more", group->count - FEW_NAMES);
 	text_put(out, "\n");
+}
+
+static void
+put_busy(struct text *out, const struct outlook_group *group,
+    enum outlook_obstacle why, enum outlook_use use)
+{
+	const char *verb = group->count == 1 ? "stays" : "stay";
+
+	text_format(out, "%zu lock%s %s busy (%s)", group->count,
+	    group->count == 1 ? "" : "s",
+	    obstacles[why].is_uncertain ? "may stay" : verb,
+	    obstacles[why].advice);
+	put_names(out, group, ": ", use);
 }
 
 static void
@@ -191,9 +243,14 @@ outlook_write(const struct outlook *o, enum outlook_use use, struct text *out)
 	out->failed |= o->failed;
 	if (o->failed)
 		return;
+	if (use == OUTLOOK_QUESTION)
+		put_names(out, &o->targets, "to be reset: ", use);
+	put_names(out, &o->others, "their holders also lose: ", use);
+	/* This list is never cut, since such a process is often a service. */
+	text_put(out, text_string(&o->kept));
 	for (enum outlook_obstacle why = 0; why < OUTLOOK_OBSTACLES; why++) {
 		if (o->busy[why].count > 0)
-			put_group(out, &o->busy[why], why, use);
+			put_busy(out, &o->busy[why], why, use);
 	}
 	if (o->cancelled > 0 && use == OUTLOOK_QUESTION) {
 		put_count(out, o->cancelled);
@@ -208,5 +265,8 @@ outlook_end(struct outlook *o)
 {
 	for (size_t i = 0; i < OUTLOOK_OBSTACLES; i++)
 		text_free(&o->busy[i].names);
+	text_free(&o->targets.names);
+	text_free(&o->others.names);
+	text_free(&o->kept);
 	seen_free(o->counted);
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * What follows from a reset: which locks stay busy, and how many waiters start.
+ * What follows from a reset: which locks it affects, which processes keep them,
+ * which locks stay busy, and how many waiters start.
  *
- * Steps of use: outlook_begin(); add obstacles and waiters, lock by lock;
+ * Steps of use: outlook_begin(); call outlook_add_*(), lock by lock;
  * outlook_write(); outlook_end().  A lock or a waiter counts once, however
  * often it is added.
  */
@@ -40,7 +41,8 @@ struct outlook {
 		size_t count;
 		struct text names;
 		size_t short_len; /* of the first few names */
-	} busy[OUTLOOK_OBSTACLES];
+	} targets, others, busy[OUTLOOK_OBSTACLES];
+	struct text kept; /* a line for each holder that has survivors */
 	int64_t starting, uncertain, cancelled; /* waiters */
 	bool has_hidden; /* there may be further waiters */
 	bool failed;	 /* out of memory */
@@ -58,6 +60,13 @@ enum outlook_obstacle outlook_obstacle(
     const struct snapshot *lock, const struct snapshot_holder *h, bool now);
 
 struct outlook outlook_begin(const struct lock_backend *backend);
+/* The lock NAME is to be reset. */
+void outlook_add_target(struct outlook *o, struct snapshot_text name);
+/* NAME is no target, but its holder will lose it together with one. */
+void outlook_add_other(struct outlook *o, struct snapshot_text name);
+/* H is to lose LOCK; note its survivors, if any.  NOW: as above. */
+void outlook_add_holder(struct outlook *o, const struct snapshot *lock,
+    const struct snapshot_holder *h, bool now);
 /* O may be NULL. */
 void outlook_add_obstacle(
     struct outlook *o, enum outlook_obstacle why, struct snapshot_text name);

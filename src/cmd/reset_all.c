@@ -109,6 +109,7 @@ was_there(
 static void
 foresee(struct sweep *s, const struct snapshot *lock)
 {
+	outlook_add_target(&s->outlook, AS_NAME(lock));
 	s->revoke.terms.dry_run = true;
 	s->result = revoke_lock(&s->revoke, lock, &s->f);
 	s->revoke.terms.dry_run = false;

@@ -202,6 +202,21 @@ note_obstacle(struct revoke *r, const struct snapshot *lock,
 		outlook_add_obstacle(r->outlook, why, name);
 }
 
+/* With --dry-run: note what the reset of H affects besides LOCK. */
+static void
+note_effects(struct revoke *r, const struct snapshot *lock,
+    const struct snapshot_holder *h)
+{
+	struct snapshot_text other;
+	char name[LIMIT_NAME + 1];
+
+	outlook_add_holder(r->outlook, lock, h, r->terms.now);
+	for (size_t at = 0; snapshot_name(&h->names, &at, &other);)
+		if (copy(name, sizeof(name), other) &&
+		    !cmd_matches(r->query->match, name, other.len))
+			outlook_add_other(r->outlook, other);
+}
+
 static enum result
 take_from(struct revoke *r, const struct snapshot *lock,
     const struct snapshot_holder *h, struct failure *f)
@@ -223,6 +238,7 @@ take_from(struct revoke *r, const struct snapshot *lock,
 		return refuse_unproven(r, lock, h, f);
 	if (r->terms.dry_run && !h->foreign) {
 		put_dry(&r->out, lock, h);
+		note_effects(r, lock, h);
 		note_obstacle(r, lock, h, OUTLOOK_NONE);
 		r->taken++;
 		return RESULT_OK;

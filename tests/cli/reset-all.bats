@@ -149,6 +149,18 @@ lock_state() { netflock status --json "$1" | "$TESTS/tools/status_schema.py" 0.s
 	assert_equal "$(lock_state job00001)" revoked
 }
 
+@test "the question names ten locks, but every process that keeps one" {
+	put_locks 30 job
+	leave_detached "$NETFLOCK" "$lock"
+	wait_until eval 'netflock status "$lock" | grep -q "kept for"'
+	run on_terminal 'expect:to be reset: ([^ ]+, ){9}[^ ]+ and 21 more\s+'"$lock: kept for $SURVIVOR " 'expect:y/N' 'send:n\n' -- \
+		"$NETFLOCK" reset-all
+	assert_status 1
+	is_asleep "$SURVIVOR"
+	kill "$SURVIVOR"
+	wait_until no_keeper
+}
+
 @test "the question: no, Enter and Ctrl-D reset nothing" {
 	local answer
 	put_locks 2 job

@@ -40,6 +40,24 @@ end_survivor() {
 	done
 }
 
+@test "the preview and the question of reset-all name the process before it is stopped" {
+	local url kept
+	for url in "$NETFLOCK_URL" "file:$PWD"; do
+		export NETFLOCK_URL=$url
+		leave_detached "$NETFLOCK" "$lock"
+		wait_until is_named
+		kept="$lock: kept for $SURVIVOR .sleep. on $(hostname); the reset stops them"
+		try reset-all --dry-run --match "$lock"
+		assert_output_line "$kept"
+		is_asleep "$SURVIVOR"
+		run python3 -S "$TESTS/tools/pty.py" "expect:to be reset: $lock\s+$kept\s+reset 1 lock.*y/N" 'send:y\n' -- \
+			"$NETFLOCK" reset-all --match "$lock"
+		assert_status 0
+		wait_until process_gone "$SURVIVOR"
+		wait_until no_keeper
+	done
+}
+
 @test "the keeper leaves no pipe of the caller open" {
 	mkfifo pipe
 	background cat pipe

@@ -364,6 +364,8 @@ static const struct call waits[] = {
 
 #define BUSY(advice, name) "1 lock stays busy (" ANY advice "): " name "\n"
 #define QUESTION(locks) "reset " locks " on '/nonexistent/socket'"
+#define TARGETS(names) "to be reset: " names "\n"
+#define KEPT(name, fate) name ": kept for 12 (sleep) on db3; " fate "\n"
 
 static const struct call sweeps[] = {
 	{ .name = "every holder of every lock that matches is reset",
@@ -427,21 +429,37 @@ static const struct call sweeps[] = {
 	    .out = TAKEN("a") "an unknown number of waiters will start; " ANY "\nreset 1 of 1 lock\n" },
 	{ .name = "the question counts the waiters that --waiters cancels",
 	    .words = "reset-all --waiters", .to = CALL_TERMINAL, .input = "n\n", .locks = { LOCK("a", HELD(), .waiting = 2) }, .status = 1,
-	    .out = "2 waiters will be cancelled\n" QUESTION("1 lock") "? [y/N] netflock: nothing was reset\n", .requests = "list exact\n" },
+	    .out = TARGETS("a") "2 waiters will be cancelled\n" QUESTION("1 lock") "? [y/N] netflock: nothing was reset\n", .requests = "list exact\n" },
+	{ .name = "the preview names the processes that keep a lock, and what becomes of them",
+	    .words = "reset-all --dry-run",
+	    .locks = { LOCK("a", HELD(SURVIVED)), LOCK("b", HELD(SURVIVED, RESET_BY_ANN)), LOCK("c", HELD(SURVIVED, .state = SNAPSHOT_COOLING)) },
+	    .out = ANY "\n" ANY "\n" ANY "\n" KEPT("a", "the reset stops them") KEPT("b", "an earlier reset has not stopped them yet")
+		   BUSY("--now", "b") "would reset 3 of 3 locks\n" },
+	{ .name = "so does the question, which says that --now may leave them running",
+	    .words = "reset-all --now", .to = CALL_TERMINAL, .input = "n\n", .status = 1,
+	    .locks = { LOCK("a", HELD(SURVIVED)), &held_b, LOCK("c", HELD(SURVIVED, .endless = true)) },
+	    .out = TARGETS("a, b, c") KEPT("a", "with --now they may be left running") KEPT("c", "--now cannot free this lock")
+		   QUESTION("3 locks") ANY "\n" },
+	{ .name = "the question names a lock that does not match, but is lost with one that does",
+	    .words = "reset-all --match a", .to = CALL_TERMINAL, .input = "n\n", .locks = { &a_with_b, &b_with_a }, .status = 1,
+	    .out = TARGETS("a") "their holders also lose: b\n" QUESTION("1 lock") ANY "\n" },
+	{ .name = "if both match, it names each once",
+	    .words = "reset-all", .to = CALL_TERMINAL, .input = "n\n", .locks = { &a_with_b, &b_with_a }, .status = 1,
+	    .out = TARGETS("a, b") QUESTION("2 locks") ANY "\n" },
 	{ .name = "a quiet dry run still lists the holders",
 	    .words = "reset-all --dry-run -q", .locks = { &held_a }, .out = "a: held by " ANY "\n" },
 	{ .name = "Y confirms, and the question warns of --now",
 	    .words = "reset-all --now", .to = CALL_TERMINAL, .input = "Y\n", .locks = { &held_a },
-	    .out = QUESTION("1 lock") " at once, while their holders may still be running? [y/N] " LINES "reset 1 of 1 lock\n" },
+	    .out = TARGETS("a") QUESTION("1 lock") " at once, while their holders may still be running? [y/N] " LINES "reset 1 of 1 lock\n" },
 	{ .name = "so does yes",
 	    .words = "reset-all", .to = CALL_TERMINAL, .input = "yes\n", .locks = { &held_a },
-	    .out = QUESTION("1 lock") "? [y/N] " LINES "reset 1 of 1 lock\n" },
+	    .out = TARGETS("a") QUESTION("1 lock") "? [y/N] " LINES "reset 1 of 1 lock\n" },
 	{ .name = "another answer resets nothing",
 	    .words = "reset-all", .to = CALL_TERMINAL, .input = "ny\n", .locks = { &held_a, &held_b }, .status = 1,
-	    .out = QUESTION("2 locks") "? [y/N] netflock: nothing was reset\n", .requests = "list exact\n" },
+	    .out = TARGETS("a, b") QUESTION("2 locks") "? [y/N] netflock: nothing was reset\n", .requests = "list exact\n" },
 	{ .name = "the end of the input ends the line of the question",
 	    .words = "reset-all", .to = CALL_TERMINAL, .input = "\004", .locks = { &held_a }, .status = 1,
-	    .out = ANY "[y/N] \nnetflock: nothing was reset\n" },
+	    .out = TARGETS("a") ANY "[y/N] \nnetflock: nothing was reset\n" },
 	{ .name = "a slow walk shows its progress, and erases it before other lines",
 	    .words = "reset-all --force", .to = CALL_TERMINAL, .locks = { &held_a }, .events = { { .on = "list", .takes_a_second = true } },
 	    .out = "\r1 locks found\033[K\r\033[K" TAKEN("a") "\r1 of 1 locks reset\033[K\r\033[Kreset 1 of 1 lock\n" },

@@ -5,41 +5,130 @@
 
 #include "base/os/ampersand.h"
 #include "base/text/programs.h"
+#include "cmd/call/cmd.h"
 #include "cmd/hints/probe.h"
+#include "cmd/print/print.h"
+#include "lock/operator.h"
 #include "options/hint.h"
 #include "run/job.h"
 #include "run/supervise/release.h"
 
-/* Whether JOB would have to wait before it starts its command. */
+/* "netflock histroy nightly" */
 static bool
-would_wait(struct job *job)
+is_mistyped(const struct options_typed *typed)
 {
-	const struct job_waiting *waiting = &job->spec->waiting;
-	const struct lock_request *want = &job->spec->lock;
-	enum result result;
+	return options_hint_guess(typed) != NULL &&
+	       strchr(typed->argv[0], '/') == NULL;
+}
 
-	if (waiting->nonblock || waiting->replace)
-		return false;
-	result = probe_lock(job, want->name);
-	for (size_t i = 0; i < want->with_count && result == RESULT_OK; i++)
-		result = probe_lock(job, want->with[i]);
-	return result == RESULT_BUSY ||
-	       (result == RESULT_FAILED &&
-		   waiting->if_unreachable == UNREACHABLE_WAIT);
+/* An argument may stand in place of the program, and must not be stored. */
+static bool
+may_be_argument(const struct options_typed *typed, bool lacks_name)
+{
+	return lacks_name || !programs_is_name(typed->argv[0]);
+}
+
+/* Whether H, a holder of LOCK, is a scheduled run of the job NAME. */
+static bool
+is_run_of(const struct snapshot *lock, const struct snapshot_holder *h,
+    const char *name)
+{
+	struct snapshot_text job = AS_NAME(lock);
+	size_t at = 0;
+
+	/* Of several locks, the first one names the job. */
+	(void)snapshot_name(&h->names, &at, &job);
+	return h->due != -1 && cmd_equal(job, name);
 }
 
 /*
- * The holder may be replacing the command's interpreter, or have just done so.
- * A run that waits finds the command when its turn has come.
+ * Whether the holders of LOCK are no reason to defer the lookup of a scheduled
+ * call.  If they leave room for it, it would claim its due time at once.  If it
+ * skipped for the job's own runs, it might never report its failure.
  */
-static int
-find_command(struct job *job, struct failure *f)
+static bool
+can_ignore_holders(const struct job_spec *spec, const struct snapshot *lock)
 {
-	if (job_find_command(job, f) == 0)
-		return 0;
-	if (!job->command.lacks_interpreter)
+	int limit = spec->lock.limit;
+	bool has_room = lock->waiting == 0 && lock->hold_ms <= 0 &&
+			(limit == 0 || lock->holder_total < limit);
+	bool only_own_runs = lock->holder_count > 0;
+
+	for (size_t i = 0; i < lock->holder_count; i++) {
+		const struct snapshot_holder *h = &lock->holders[i];
+
+		has_room &= h->limit == 0 || lock->holder_total < h->limit;
+		only_own_runs &= is_run_of(lock, h, spec->lock.name);
+	}
+	return has_room || (only_own_runs && spec->waiting.nonblock);
+}
+
+/* As probe_lock(), but without the holders that JOB can ignore. */
+static enum result
+probe_holders(struct job *job, const char *name)
+{
+	const struct session_settings settings = job_settings(job);
+	struct operator server = { .backend = job->server->backend,
+		.no_runs = true };
+	enum result result = probe_lock(job, name);
+	struct snapshot lock;
+	struct failure ignored;
+
+	if (result != RESULT_BUSY || job->spec->lock.schedule == NULL)
+		return result;
+	if (operator_open(&server, &settings, &ignored) == 0) {
+		operator_interrupt(&server, job->signals.fd);
+		if (operator_inspect(&server, name, 0, &lock, &ignored) ==
+		    RESULT_OK) {
+			if (can_ignore_holders(job->spec, &lock))
+				result = RESULT_OK;
+			snapshot_free(&lock);
+		}
+	}
+	operator_close(&server);
+	return result;
+}
+
+/* Whether a holder may be rebuilding the command of JOB. */
+static bool
+may_be_rebuilt(struct job *job, const struct options_typed *typed)
+{
+	const struct job_spec *spec = job->spec;
+	const struct session_settings locks = job_settings(job);
+	bool outlasts_outage =
+	    spec->waiting.if_unreachable == UNREACHABLE_WAIT ||
+	    spec->fallback.url != NULL;
+	enum result result;
+
+	/* Such a call would stop the holder for a command that cannot run. */
+	if (spec->waiting.replace)
+		return false;
+	result = probe_holders(job, locks.name);
+	for (size_t i = 0; i < locks.with_count && result == RESULT_OK; i++)
+		result = probe_holders(job, locks.with[i]);
+	if (result == RESULT_FAILED)
+		return outlasts_outage && !is_mistyped(typed);
+	return result == RESULT_BUSY;
+}
+
+bool
+preflight_is_lookup_failure(const struct failure *f)
+{
+	return f->status == STATUS_NOTFOUND || f->status == STATUS_NOEXEC;
+}
+
+/* The second lookup is for a holder that has finished before the probe. */
+int
+preflight_defer_lookup(
+    struct job *job, const struct options_typed *typed, struct failure *f)
+{
+	if (may_be_rebuilt(job, typed)) {
+		if (may_be_argument(typed, options_hint_lacks_name(typed)))
+			job->owner.command[0] = '\0';
+	} else if (job_find_command(job, f) == -1) {
 		return -1;
-	return would_wait(job) ? 0 : job_find_command(job, f);
+	}
+	return job_make_lock(job, f);
 }
 
 int
@@ -56,7 +145,7 @@ int
 preflight_prepare(
     struct job *job, const struct job_spec *spec, struct failure *f)
 {
-	if (job_open(job, spec, f) == -1 || find_command(job, f) == -1)
+	if (job_open(job, spec, f) == -1 || job_find_command(job, f) == -1)
 		return -1;
 	return job_make_lock(job, f);
 }
@@ -72,14 +161,11 @@ preflight_record_failure(
 	bool lacks_name =
 	    job->command.path == NULL && options_hint_lacks_name(typed);
 
-	/* "netflock histroy nightly" */
-	if (options_hint_guess(typed) != NULL &&
-	    strchr(typed->argv[0], '/') == NULL)
+	if (is_mistyped(typed))
 		return;
 	job->keeps_definition |= lacks_name;
 	job->aliases.count = 0; /* a cluster would refuse them */
-	/* An argument may stand in place of the program, and F quotes it. */
-	if (lacks_name || !programs_is_name(job->command.argv[0])) {
+	if (may_be_argument(typed, lacks_name)) {
 		job->owner.command[0] = '\0';
 		run.output = NULL;
 		run.output_len = 0;

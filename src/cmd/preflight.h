@@ -14,11 +14,21 @@ struct options_typed;
  */
 int preflight_prepare(
     struct job *job, const struct job_spec *spec, struct failure *f);
+/* Whether F says that the command cannot be run: status 126 or 127. */
+bool preflight_is_lookup_failure(const struct failure *f);
+/*
+ * rules.md: a deferred lookup.  preflight_prepare() has failed in that way.
+ * Make the lock anyway if a holder may be rebuilding the command, or has just
+ * done so.  Returns 0, or -1 with F set.  After 0, the caller must find the
+ * command once it has the lock.
+ */
+int preflight_defer_lookup(
+    struct job *job, const struct options_typed *typed, struct failure *f);
 /* Returns -1 with F set if a shell would detach the command ARGV of SPEC. */
 int preflight_check_script(
     const struct job_spec *spec, char *const *argv, struct failure *f);
 /*
- * The run has failed with F before it asked for the lock.  Record that on the
+ * The run has failed with F, and does not hold the lock.  Record that on the
  * server (rules.md: a failed start), unless it looks like a typing error.
  */
 void preflight_record_failure(struct job *job,

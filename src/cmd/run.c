@@ -19,7 +19,9 @@
 
 struct run {
 	const struct options_typed *typed;
+	struct job_spec spec;
 	struct job job;
+	bool deferred;		    /* rules.md: a deferred lookup */
 	struct failure failure;	    /* why the command was not started */
 	struct front_result result; /* or else how it has ended */
 	struct report report;
@@ -32,7 +34,7 @@ explain(const struct run *run, const struct failure *f)
 	char advice[OPTIONS_HINT_SIZE] = "";
 
 	/* "netflock histroy nightly" is the command "nightly". */
-	if (f->status == STATUS_NOTFOUND || f->status == STATUS_NOEXEC)
+	if (preflight_is_lookup_failure(f))
 		options_hint(run->typed, f->status, advice);
 	getting_refuse(&run->job, f, advice);
 }
@@ -52,7 +54,9 @@ prepare(struct run *run, const struct job_spec *spec)
 		report_refused(&run->report, f);
 		return false;
 	}
-	if (!ready) {
+	run->deferred = !ready && preflight_is_lookup_failure(f) &&
+			preflight_defer_lookup(job, run->typed, f) == 0;
+	if (!ready && !run->deferred) {
 		explain(run, f);
 	} else if (preflight_check_script(spec, spec->program.argv, f) == -1) {
 		struct message_facts facts = job_facts(job, f->status);
@@ -68,6 +72,12 @@ prepare(struct run *run, const struct job_spec *spec)
 	return false;
 }
 
+static int
+find_command(void *job, struct failure *f)
+{
+	return job_find_command(job, f);
+}
+
 /* Ask for the lock, and wait for it as long as the user wants. */
 static bool
 acquire(struct run *run)
@@ -75,14 +85,19 @@ acquire(struct run *run)
 	struct failure *f = &run->failure;
 	enum result result = getting_acquire(&run->job, &run->report.status, f);
 
-	if (result == RESULT_OK)
-		return true;
+	if (result == RESULT_OK) {
+		if (!run->deferred || job_find_command(&run->job, f) == 0)
+			return true;
+		lock_release_unused(run->job.lock);
+	}
 	if (f->status == 0) {
 		report_given_up(&run->report, result);
 	} else {
 		explain(run, f);
 		report_refused(&run->report, f);
 	}
+	if (preflight_is_lookup_failure(f))
+		preflight_record_failure(&run->job, run->typed, f);
 	return false;
 }
 
@@ -113,7 +128,10 @@ cmd_run_job(const struct job_spec *spec, const struct options_typed *typed)
 	struct failure f;
 
 	run.typed = typed;
-	if (prepare(&run, spec) && acquire(&run)) {
+	run.spec = *spec;
+	run.spec.lock.before_claim = find_command;
+	run.spec.lock.before_claim_arg = &run.job;
+	if (prepare(&run, &run.spec) && acquire(&run)) {
 		/* A keeper runs the command while renewing, then releases. */
 		job_run(&run.job, &run.result);
 		say_outcome(&run);

@@ -253,6 +253,19 @@ confirm(struct pursuit *p)
 	}
 }
 
+/*
+ * The confirmation claims the due time, and sharers that were granted the lock
+ * together would skip it (rules.md: no start, no claim).
+ */
+static bool
+may_claim(struct pursuit *p)
+{
+	const struct lock_request *want = &p->lock->want;
+
+	return want->schedule == NULL || want->before_claim == NULL ||
+	    want->before_claim(want->before_claim_arg, &p->out->failure) == 0;
+}
+
 /* When to ask next: what the protocol says, or for the last time. */
 static int64_t
 next_ask(const struct pursuit *p)
@@ -300,7 +313,7 @@ wait_turn(struct pursuit *p)
 			    perform(p, LOCK_HEAR, now, &p->out->failure);
 
 			if (heard == RESULT_GRANTED)
-				return confirm(p);
+				return may_claim(p) ? confirm(p) : give_up(p);
 			if (heard != RESULT_WAITING)
 				return back_off(p);
 		}

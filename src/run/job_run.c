@@ -142,9 +142,7 @@ await_output(struct job *job, const struct plan_verdict *v)
 static bool
 must_find_again(const struct job *job)
 {
-	bool has_waited = job->retried || job->spec->waiting.jitter_ms > 0;
-
-	return has_waited || job->command.path == NULL;
+	return job->retried || job->spec->waiting.jitter_ms > 0;
 }
 
 static int

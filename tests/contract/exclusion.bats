@@ -142,3 +142,16 @@ at_most_one_left() {
 	release_holder
 	assert_status 0
 }
+
+@test "a missing program is looked up again once a busy lock is acquired" {
+	local program=$BATS_TEST_TMPDIR/program
+	try run $AS "$lock" "$program"
+	assert_status 127
+	hold "$lock" $AS
+	background "$NETFLOCK" run $AS "$lock" "$program"
+	wait_until "$WAITING"
+	printf '#!/bin/sh\necho ran\n' >"$program"
+	chmod +x "$program"
+	release_holder
+	assert_waiter_ran
+}

@@ -196,6 +196,18 @@ end_slow_run() {
 	assert_alarms "$(watched)"
 }
 
+@test "a job waits for the holder that recreates its HOME" {
+	crontab "HOME=$PWD/gone" '# netflock: job --with app -w 1m' "* * * * * $PWD/note job"
+	hold app
+	background "$NETFLOCK" --crontab "$FILE" --as-cron shop
+	wait_for_waiters 1 app
+	mkdir gone
+	release_holder
+	finish "$PID"
+	assert_status 0
+	has_starts 1
+}
+
 @test "local lines are reported once for each version of the file, and raise no alarm" {
 	crontab '@reboot ./note boot' '* * * * * daemon cd . && ./note other' '@reboot ./note job' '15 3 * * * ./note job'
 	cron_pass

@@ -186,6 +186,62 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 	assert_health ok
 }
 
+@test "a waiter whose command stays missing fails the job, and never claims the due time" {
+	local mode waiter
+	for mode in -x -s; do
+		$R FLUSHALL
+		hold "$lock"
+		background "$NETFLOCK" --schedule "$NIGHTLY" $mode -w 1m "$lock" ./missing
+		waiter=$PID
+		wait_for_waiters 1
+		background $R MONITOR
+		wait_for_line "$OUT" OK
+		release_holder
+		finish "$waiter"
+		assert_status 127
+		assert_health failed
+		$R ECHO end-of-test
+		wait_for_line "$OUT" end-of-test
+		kill "$PID"
+		# Even a claim that is withdrawn makes a sharer on another host skip the job.
+		run -1 grep -E "\"SET\" \"[^\"]*#schedule\" .*$(epoch '2026-03-02 03:15')000 1 " "$OUT"
+		fire "$NIGHTLY" $mode
+		assert_status 0
+		assert_health ok
+	done
+}
+
+@test "a scheduled call without its command skips only for a holder that keeps it out, and is not its own job" {
+	local held options expected name=$lock count=0
+	while IFS='|' read -r held options expected; do
+		lock=$name.$((count += 1))
+		hold ${held//NAME/$lock}
+		missing @daily $options
+		assert_equal "$status" "$expected" "'$options' behind '$held'"
+		release_holder
+	done <<-ROWS
+		NAME||75
+		NAME|-s|75
+		NAME|--rerun|75
+		NAME -s||75
+		NAME -s|-s|127
+		NAME -s|--slots 2|127
+		NAME --slots 2|--slots 2|127
+		NAME --schedule @daily||127
+		deploy --schedule @daily --with NAME||75
+	ROWS
+}
+
+@test "a job that skips every due time without its command is overdue" {
+	hold "$lock" --ttl 2d
+	missing "$NIGHTLY"
+	assert_skipped busy
+	at '2026-03-03 03:15'
+	missing "$NIGHTLY"
+	assert_health overdue
+	release_holder
+}
+
 @test "a yearly job keeps its runs, its failures, its output and its --keep-history" {
 	local year
 	for year in 2026 2027 2028 2029; do

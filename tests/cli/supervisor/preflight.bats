@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor,options
 # What a call does before it asks for its lock, and what it reports if it gets no further.
-# shellcheck disable=SC2154,SC2016,SC2030,SC2031
+# shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # lists of options
 load ../common
 
 setup() {
@@ -22,14 +22,10 @@ runs_of() { netflock history --json "$1" | jq -c 'map(.status)'; }
 	for options in "--with $lock.a --with $lock.b $lock.c" "--with $lock.a $lock.b"; do
 		rm -f shell
 		hold "$lock.b"
-		# shellcheck disable=SC2086  # a list of words
 		try -n $options ./job
-		assert_status 127
+		assert_status 75
 		try --with "$lock.a" "$lock.c" ./job
 		assert_status 127
-		try "$lock.b" ./missing
-		assert_status 127
-		# shellcheck disable=SC2086
 		background "$NETFLOCK" $options ./job
 		wait_for_waiters 1 "$lock.b"
 		ln -s /bin/sh shell
@@ -39,12 +35,88 @@ runs_of() { netflock history --json "$1" | jq -c 'map(.status)'; }
 	done
 }
 
+@test "a call waits for a holder that rebuilds its program, and then runs it" {
+	local options command count=0 waiters=()
+	lock=$(pwd -P)/$lock
+	ln -s . link
+	mkdir bin
+	: >unfinished
+	hold "$lock"
+	while IFS='|' read -r options command; do
+		PATH=$PWD/bin:$PATH background "$NETFLOCK" $options "$command"
+		waiters+=("$PID")
+		wait_for_waiters $((count += 1))
+	done <<-ROWS
+		$lock|bin/report
+		$lock|report
+		$lock|./unfinished
+		-s -w 1m $lock|bin/report
+		--slots 2 --jitter 1ms $lock|bin/report
+		--once-per 1h --with $lock once|bin/report
+		--schedule @yearly -w 1m --with $lock yearly|bin/report
+		$PWD/link/${lock##*/}|bin/report
+	ROWS
+	echo 'exit 42' | tee unfinished >bin/report
+	chmod +x unfinished bin/report
+	release_holder
+	for PID in "${waiters[@]}"; do
+		finish
+		assert_status 42
+	done
+	assert_equal "$(cat background.*.err)" ''
+	netflock reset -q --retire yearly
+}
+
+@test "without its program, a call gives up on a busy lock as usual, unless it would replace the holder" {
+	local options expected
+	hold "$lock"
+	while IFS='|' read -r options expected; do
+		try $options "$lock" ./missing
+		assert_equal "$status${stderr:+ message}" "$expected" "$options"
+	done <<-ROWS
+		-n|75 message
+		-n -E 0|0
+		--replace|127 message
+		-u /nonexistent --fallback $NETFLOCK_URL -n --connect-timeout 1s|75 message
+	ROWS
+	release_holder
+	assert_status 0
+}
+
+@test "a program that is still missing when the lock is acquired fails its job, and keeps nothing" {
+	hold "$lock"
+	background "$NETFLOCK" --once-per 1h --min-hold 1h --report report "$lock" ./missing
+	wait_for_waiters 1
+	release_holder
+	finish "$PID"
+	assert_status 127
+	assert_equal "$(<"$ERR")" "netflock: $lock: cannot run './missing': No such file or directory"
+	assert_equal "$(jq -r .outcome report) $(runs_of "$lock")" 'not_started [127,0]'
+	try -n --once-per 1h "$lock" -c 'exit 42'
+	assert_status 42
+}
+
+@test "a waiter does not store an argument in place of its program" {
+	hold "$lock"
+	background "$NETFLOCK" --keep-output 1k "$lock" -- -pSECRET
+	wait_for_waiters 1
+	netflock status --json "$lock" >stored
+	release_holder
+	finish "$PID"
+	assert_status 127
+	netflock history --json "$lock" >>stored
+	netflock history --output "$lock" >>stored || :
+	run -1 grep SECRET stored
+}
+
 @test "a call without its interpreter waits for an unreachable server only with --if-unreachable wait" {
 	try -u /nonexistent --if-unreachable wait -w 50ms "$lock" ./job
 	assert_status 69
 	try -u /nonexistent --if-unreachable run -w 50ms "$lock" ./job
 	assert_status 127
 	assert_said_only no-interpreter command=./job
+	try -u /nonexistent --if-unreachable wait -w 50ms histroy missing
+	assert_said_only cannot-run-word lock=histroy command=missing word=history
 }
 
 @test "a failed start is recorded with its message, unless it looks like a mistyped subcommand" {

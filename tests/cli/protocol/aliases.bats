@@ -224,6 +224,18 @@ has_waiters() { [ "$(shown "$1" .waiters)" = "$2" ]; }
 	assert_status 0
 }
 
+@test "a call waits for a holder of the resolved path that is replacing its interpreter" {
+	echo '#!./shell' >job
+	chmod +x job
+	hold "$real"
+	background "$NETFLOCK" "$lock" ./job
+	wait_until has_waiters "$real" 1
+	ln -s /bin/sh shell
+	release_holder
+	finish "$PID"
+	assert_status 0
+}
+
 @test "a waiter that is refused does not run beside the holder of the resolved path" {
 	$R ACL SETUSER deaf on '>pw' '~*' '&*' +@all -subscribe
 	hold "$real"

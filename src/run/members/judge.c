@@ -64,6 +64,19 @@ was_dismissed(const struct judge_job *job, const struct tree_process *p,
 	       job->is_holder(job->arg, p->parent) && !proc_hides_fds(p->pid);
 }
 
+/* An interactive shell ignores TERM and TSTP, and gives each job a group. */
+static bool
+is_other_job(const struct judge_job *job, const struct tree_process *p,
+    const struct traits *traits)
+{
+	uint64_t both = SIGNAL_BIT(SIGTERM) | SIGNAL_BIT(SIGTSTP);
+
+	return (job->main_traits.ignored & both) == both &&
+	       p->parent == job->main &&
+	       traits->group != job->main_traits.group &&
+	       traits->group != job->group;
+}
+
 /* The main process may have called setsid(2) since it was started. */
 static bool
 has_own_session(const struct judge_job *job, const struct tree_process *p)
@@ -150,6 +163,7 @@ read_facts(const struct judge_job *job, struct tree *t, struct tree_process *p,
 		    p->pid == job->main || p->pid == t->leader || p->signalled,
 		.older =
 		    !p->has_lock && !moment_precedes(job->lineage->began, p),
+		.other_job = is_other_job(job, p, traits),
 		.own_session = has_own_session(job, p),
 		.nohup = ignores_hangup(job, p, traits),
 		.undisturbed = is_undisturbed(job, p),

@@ -16,7 +16,7 @@ membership_decide(const struct membership_facts *f)
 	if (f->essential)
 		return MEMBERSHIP_ATTACHED;
 	if (is_or_follows(f, MEMBERSHIP_DISMISSED) ||
-	    (detached && f->dismissed))
+	    (detached && f->dismissed) || (f->older && f->other_job))
 		return MEMBERSHIP_DISMISSED;
 	if (is_or_follows(f, MEMBERSHIP_LEFT) || f->older)
 		return MEMBERSHIP_LEFT;

@@ -17,7 +17,7 @@ enum membership {
 	MEMBERSHIP_TIED, /* LEFT, but has the descriptor or a parent in the job
 			  */
 	MEMBERSHIP_LEFT, /* a daemon, or older than the lock */
-	MEMBERSHIP_DISMISSED, /* it has left by "9>&- &", and nothing ties it */
+	MEMBERSHIP_DISMISSED, /* by "9>&- &", or as a shell's older job */
 	MEMBERSHIP_COUNT
 };
 
@@ -29,6 +29,7 @@ struct membership_facts {
 	bool orphan;	/* it has no guardian */
 	bool essential; /* it is the main process, or is being stopped */
 	bool older;	/* than the lock, which it has not asked for */
+	bool other_job; /* of an interactive shell that is the main process */
 	bool own_session, nohup;
 	bool dismissed;	  /* "&" has started it without the lock's descriptor */
 	bool undisturbed; /* it became an orphan before any interruption */

@@ -462,3 +462,45 @@ keeper_sleeps() { sleeps "$(the_keeper)" 80000; }
 	assert_status 0
 	assert_free
 }
+
+# resets_prompt SHELL LOCKING: a job is started before that line and one after it.
+resets_prompt() {
+	cd "$BATS_TEST_TMPDIR" || return
+	rm -f older younger
+	background_pty "send:sleep 600 & echo \$! >older; sleep 0.02; $2; sleep 600 9>&- & echo \$! >younger\n" expect:never -- "${PLAIN[@]}" $1
+	wait_until test -s younger
+	wait_for_survey
+	netflock reset -q -w "$PATIENCE" "$lock"
+	process_gone "$(<younger)" || fail "$1: the younger job runs on"
+	! process_gone "$(<older)" || fail "$1: the older job was stopped"
+	kill -KILL "$(<older)"
+	wait_until process_gone "$PID"
+	finish
+}
+
+@test "a reset spares the jobs of an interactive shell that are older than the lock" {
+	resets_prompt 'bash --norc -i' "exec 9>file; $NETFLOCK -k 50ms --name $lock 9"
+}
+
+# bats test_tags=long
+@test "so it does in each shell, also with --pid" {
+	for shell in "${SHELLS[@]}"; do
+		resets_prompt "$shell" "exec 9>file; $NETFLOCK -k 50ms --name $lock 9"
+		resets_prompt "$shell" "$NETFLOCK acquire -k 50ms --pid \$\$ $lock"
+	done
+}
+
+# bats test_tags=long
+@test "it stops the older processes of a script, even if they have their own groups" {
+	cd "$BATS_TEST_TMPDIR"
+	for shell in bash dash; do
+		rm -f older locked
+		background_pty expect:never -- $shell -c 'set -m; sleep 600 & echo $! >older; sleep 0.02
+			"$NETFLOCK" acquire --pid $$ "$0" && : >locked; wait' "$lock"
+		wait_for_file locked
+		wait_for_survey
+		netflock reset -q -w "$PATIENCE" "$lock"
+		process_gone "$(<older)" || fail "$shell: the older process runs on"
+		finish
+	done
+}

@@ -36,6 +36,9 @@ TEST(it_leaves_only_if_its_parent_exits_before_any_interruption)
 TEST(a_process_that_is_older_than_the_lock_has_left)
 {
 	IS(LEFT, .older = true);
+	IS(LEFT, .older = true, .dismissed = true);
+	IS(DISMISSED, .older = true, .other_job = true);
+	IS(ATTACHED, .other_job = true);
 }
 
 TEST(only_a_detached_process_is_dismissed)

@@ -94,8 +94,9 @@ kill_descendants(void)
  * process.
  */
 static void
-kill_background_job(const struct workload *w)
+kill_background_job(struct workload *w)
 {
+	int64_t began = deadline_now();
 	int freeze = kernel_is_gvisor() ? 0 : SIGSTOP;
 	size_t published;
 
@@ -111,6 +112,9 @@ kill_background_job(const struct workload *w)
 		lineage_tag(&w->lineage, pid);
 		kill(pid, freeze);
 		add_children(pid);
+		if (pid == w->observer.process.pid &&
+		    !observer_has_exited(&w->observer))
+			lineage_walked(&w->lineage, began, true);
 		kill(pid, SIGKILL);
 	}
 }

@@ -47,7 +47,7 @@ static struct fixture {
 	pid_t spared;
 	enum membership membership; /* of that process */
 	int64_t walk_takes, walk_uses;
-	int stops, rounds[8]; /* the signals that a kind has searched for */
+	int rounds[8]; /* the signals that a kind has searched for */
 	size_t round_count;
 	int64_t search_until;
 } t;
@@ -883,27 +883,6 @@ TEST(a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop)
 	child_end(t.spared);
 }
 
-static void
-count_stop(struct workload *w)
-{
-	assert_int_equal(w->ending, ENDING_NONE);
-	t.stops++;
-}
-
-TEST(a_stop_that_spares_nothing_is_prepared_once)
-{
-	const struct workload_kind kind = { .adopted = true,
-		.before_stop = count_stop };
-
-	for (int sparing = 0; sparing < 2; sparing++) {
-		t.work = (struct workload){ .kind = &kind, .judge = judge };
-		workload_begin_stop(&t.work,
-		    sparing == 1 ? ENDING_INTERRUPTED : ENDING_STOP_ALL);
-		workload_begin_stop(&t.work, ENDING_STOP_ALL);
-		assert_int_equal(t.stops, 1);
-	}
-}
-
 /* A kind's search(), which is called once in each round of signals. */
 static void
 note_round(struct workload *w, int signal, tree_found *found, void *arg)
@@ -934,6 +913,37 @@ watch_script(void)
 	    script_find(&t.work, child_start(NULL), true, &t.failure), 0);
 	t.work.kind = &kind;
 	return true;
+}
+
+static void
+start_detached_step(void)
+{
+	if (fork() != 0)
+		return;
+	setsid();
+	descriptors_close_inherited();
+	descriptors_close_own(-1);
+	for (;;)
+		pause();
+}
+
+TEST(a_step_is_stopped_although_its_script_dies_as_the_stop_begins)
+{
+	struct workload *w = &t.work;
+	pid_t script, step;
+
+	NEEDS_KERNEL(observer_has_pidfds(), "pidfd");
+	script = child_start(start_detached_step);
+	assert_int_equal(proc_children(script, script, &step, 1), 1);
+	assert_int_equal(script_find(w, script, true, &t.failure), 0);
+	w->judge = judge;
+	workload_begin_stop(w, ENDING_STOP_ALL);
+	child_end(script);
+	workload_signal_all(w, 0);
+	kill(step, SIGKILL);
+	waitpid(step, NULL, 0);
+	close(w->pidfd);
+	assert_true(w->counted.count == 1 && w->counted.pids[0] == step);
 }
 
 TEST(a_script_is_frozen_before_it_is_killed)

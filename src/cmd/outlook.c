@@ -110,15 +110,14 @@ outlook_add_other(struct outlook *o, struct snapshot_text name)
 	add_name(o, &o->others, "other", name);
 }
 
-/* --now spares detached processes, but a snapshot cannot tell them apart. */
 static const char *
 fate_of_survivors(const struct snapshot_holder *h, bool now)
 {
 	if (now && h->endless)
 		return "--now cannot free this lock";
-	if (now)
+	if (now && !h->are_work)
 		return "with --now they may be left running";
-	if (h->state == SNAPSHOT_REVOKED)
+	if (!now && h->state == SNAPSHOT_REVOKED)
 		return "an earlier reset has not stopped them yet";
 	return "the reset stops them";
 }

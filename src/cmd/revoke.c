@@ -69,10 +69,11 @@ put_when(struct text *out, int64_t waiting, const struct snapshot_holder *h,
 	    left, sizeof(left), r->lease_ms >= 0 ? r->lease_ms : h->lease_ms);
 	if (!r->runs)
 		text_put(out, "; free now");
-	else if (h->survivors.len > 0 && r->now)
+	else if (h->survivors.len > 0 && r->now && !h->are_work)
 		PRINT(out, "; free now, but these may keep running: ",
 		    h->survivors);
-	else if (h->survivors.len > 0 && h->state == SNAPSHOT_REVOKED)
+	else if (h->survivors.len > 0 && h->state == SNAPSHOT_REVOKED &&
+		 !r->now)
 		PRINT(out, "; still kept for ", h->survivors,
 		    "; --now frees it at once");
 	else if (r->now &&

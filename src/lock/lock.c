@@ -187,12 +187,12 @@ lock_renew(struct lock *lock, int64_t deadline, bool stopping,
 }
 
 void
-lock_name_survivors(struct lock *lock, const char *text)
+lock_name_survivors(struct lock *lock, const struct lock_survivors *s)
 {
-	if (strcmp(lock->survivors, text) == 0)
-		return;
-	snprintf(lock->survivors, sizeof(lock->survivors), "%s", text);
-	if (lock->backend->publish != NULL)
+	bool is_new = strcmp(lock->survivors.names, s->names) != 0;
+
+	lock->survivors = *s;
+	if (is_new && lock->backend->publish != NULL)
 		lock->backend->publish(lock);
 }
 

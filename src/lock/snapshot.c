@@ -20,7 +20,7 @@ const struct snapshot_holder snapshot_new_holder = { .token = EMPTY,
 	.id = EMPTY, .state = SNAPSHOT_HELD, .by = EMPTY, .why = EMPTY,
 	.owner = NO_OWNER, .held_ms = -1, .lease_ms = -1, .ttl_ms = -1,
 	.fence = -1, .due = -1, .limit = -1, .names = { EMPTY, -1 },
-	.address = EMPTY, .survivors = EMPTY };
+	.address = EMPTY, .survivors = EMPTY, .cure = EMPTY };
 
 const struct snapshot_waiter snapshot_new_waiter = { .token = EMPTY,
 	.owner = NO_OWNER, .waiting_ms = -1, .limit = -1,

@@ -21,6 +21,7 @@
 #define LIMIT_OUTPUT 65536
 /* Bytes of the list of processes that keep a lock, with its NUL. */
 #define LIMIT_SURVIVORS 256
+#define LIMIT_CURE 128 /* the advice on how to avoid them */
 /* 2^53: Lua's numbers are doubles, which miss some whole numbers above it. */
 #define LIMIT_NUMBER (INT64_C(1) << 53)
 

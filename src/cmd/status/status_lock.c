@@ -190,7 +190,8 @@ put_survivors(struct text *out, const struct connection *server,
 	else
 		PRINT(out, "'", AS_TEXT(call), "' stops them",
 		    h->endless ? "\n" : MESSAGE_OR_NOW "\n");
-	text_put(out, INDENT "to avoid " MESSAGE_CURE "\n");
+	put_line(out, "to avoid",
+	    h->cure.len > 0 ? h->cure : AS_TEXT(MESSAGE_CURE));
 }
 
 /* The rest of the line that says how long H has had the lock. */

@@ -30,10 +30,10 @@
 #define ATTRIBUTE_SIZE 40
 /*
  * Its token, since when, who it is, and its replace_at: separate strings.  Then
- * the survivors and the pid of their keeper (or 0), and the limit.
+ * the survivors and the pid of their keeper (or 0), the limit, and the cure.
  */
 #define SIGNATURE_SIZE \
-	(TOKEN_ROOM + 80 + sizeof(struct owner) + LIMIT_SURVIVORS)
+	(TOKEN_ROOM + 80 + sizeof(struct owner) + LIMIT_SURVIVORS + LIMIT_CURE)
 
 /* Several may have the file at a time: each has its own. */
 static const char *
@@ -67,9 +67,9 @@ file_holder_sign(int fd, pid_t pid, int64_t since, const struct lock *lock)
 
 	if (pid == getpid())
 		prctl(PR_SET_NAME, PROCESS);
-	len += snprintf(text + len, sizeof(text) - (size_t)len, "%c%s%c%d%c%d", 0,
-	    lock->survivors, 0, pid != getpid() ? (int)getpid() : 0, 0,
-	    lock->want.limit);
+	len += snprintf(text + len, sizeof(text) - (size_t)len, "%c%s%c%d%c%d%c%s",
+	    0, lock->survivors.names, 0, pid != getpid() ? (int)getpid() : 0, 0,
+	    lock->want.limit, 0, lock->survivors.cure);
 	if (pid == getpid() && lock->want.limit == 1)
 		erase_all(fd);
 	/* If that cannot be, /proc says enough. */
@@ -121,6 +121,7 @@ read_signature(struct file_holder *h, const char *path)
 	h->keeper = (pid_t)take_number(&at);
 	if (*at != '\0')
 		h->shared = take_number(&at) != 1;
+	take(&at, h->cure, sizeof(h->cure));
 }
 
 /* ------------------------------------------------------------------ */

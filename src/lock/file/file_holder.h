@@ -30,6 +30,7 @@ struct file_holder {
 	struct owner owner;
 	char token[TOKEN_ROOM]; /* its pid if it has told none */
 	char survivors[LIMIT_SURVIVORS]; /* see lock_name_survivors() */
+	char cure[LIMIT_CURE];		 /* ditto */
 	pid_t keeper;	/* keeps it for them, since PID has exited; or 0 */
 };
 

@@ -26,6 +26,7 @@ add_holder(struct snapshot *in, const struct file_holder *process)
 	h.owner = snapshot_owner(in, &process->owner);
 	h.id = h.owner.pid;
 	h.survivors = snapshot_string(in, process->survivors);
+	h.cure = snapshot_string(in, process->cure);
 	h.held_ms = process->for_ms;
 	h.replace_at = process->replace_at;
 	h.limit = !process->shared;

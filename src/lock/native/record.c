@@ -62,6 +62,7 @@ take_names(struct snapshot_names *names, struct snapshot_text *left)
 /* The letters of the notes that a client reads. */
 enum {
 	NOTE_SURVIVORS = 'w',
+	NOTE_CURE = 'c',
 	NOTE_FAILED = 'f',
 	NOTE_REPLACES = 'x',
 	NOTE_ADVISORY = 'v',
@@ -101,6 +102,9 @@ take_notes(struct record *r, struct snapshot_text *left)
 			r->why = note;
 		} else if (kind == NOTE_SURVIVORS) {
 			r->survivors = note;
+		} else if (kind == NOTE_CURE) {
+			r->are_work = record_number(&note) == 1;
+			r->cure = note;
 		} else if (kind == NOTE_FAILED) {
 			r->failed_status = record_number(&note);
 			r->failed_after_ms = record_number(&note);
@@ -153,7 +157,7 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 	int64_t hold;
 
 	r->tail = left;
-	r->by = r->why = r->survivors = (struct snapshot_text){ "", 0 };
+	r->by = r->why = r->survivors = r->cure = (struct snapshot_text){ "", 0 };
 	r->replaces = r->advisory = r->reset = false;
 	r->status = r->ran_ms = r->waited_ms = r->due = -1;
 	r->failed_status = r->failed_after_ms = -1;
@@ -266,10 +270,13 @@ static void
 put_notes(struct text *t, const struct lock *lock)
 {
 	const struct lock_request *want = &lock->want;
+	const struct lock_survivors *s = &lock->survivors;
 	int64_t ttl_ms = want->terms.ttl / DEADLINE_MS;
 
-	if (lock->survivors[0] != '\0')
-		text_format(t, "w%s%c", lock->survivors, '\0');
+	if (s->names[0] != '\0')
+		text_format(t, "w%s%c", s->names, '\0');
+	if (s->are_work || s->cure[0] != '\0')
+		text_format(t, "c%d %s%c", s->are_work, s->cure, '\0');
 	if (lock->failed_run.status != 0)
 		text_format(t, "f%d %" PRId64 "%c", lock->failed_run.status,
 		    lock->failed_run.ran_ms, '\0');

@@ -42,7 +42,8 @@ struct record {
 	struct snapshot_owner owner;
 	bool replaces, advisory, reset;
 	struct snapshot_text by, why; /* who did it, and for what reason; or "" */
-	struct snapshot_text survivors; /* see lock_name_survivors() */
+	struct snapshot_text survivors, cure; /* see struct lock_survivors */
+	bool are_work;			      /* ditto */
 	int64_t failed_status, failed_after_ms; /* see lock_failed_run; or -1 */
 	int64_t status, ran_ms, waited_ms; /* -1: it did not say how it ended */
 	int64_t tolerated_status; /* the command's, if "status" is 0; or 0 */

@@ -22,6 +22,12 @@ plan_is_worse(const struct plan *p, enum plan_lock lock)
 }
 
 bool
+plan_is_outlived(const struct plan *p)
+{
+	return p->stage == PLAN_RUNNING && p->main_ending != ENDING_NONE;
+}
+
+bool
 plan_keeper_failed(const struct plan *p)
 {
 	return p->cause == PLAN_KEEPER_DIED || p->cause == PLAN_KEEPER_STOPPED;

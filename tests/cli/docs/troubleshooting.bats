@@ -144,7 +144,7 @@ confirmed() { run in_place python3 -S "$TESTS/tools/pty.py" 'expect:y/N' 'send:y
 	explains 64 'not open' 9 9>&-
 	explains 64 'a pipe' 9 9< <(:)
 	explains 64 'with a descriptor' -T 1m 9 9>file
-	explains 0 'absolute path' ./file true
+	explains 0 'absolute path' --protocol redis-py ./file true
 	exec 8<file
 	flock 8
 	provoke 'locked by another process' -n 9 9<file

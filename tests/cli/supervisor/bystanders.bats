@@ -26,6 +26,8 @@ ways() {
 	EOF
 }
 
+descriptor_number() { if [ "$FORM" = descriptor ]; then echo 9; else echo 3; fi; }
+
 # check_ways SHELL SIGNAL TARGET: one job starts a process in each way.
 check_ways() {
 	local name fate other way job=''
@@ -61,7 +63,11 @@ check_ways() {
 	wait_for_line "$ERR" "keeping the lock for.* $(<service.pid) \(server\).*; next time, start a service with 'setsid -f'"
 	wait_until is_kept_for service
 	run on_lock status
-	assert_output_line " *to avoid start a service with 'setsid -f'"
+	if has_descriptor; then
+		assert_output_line " *to avoid close the descriptor for a service, as with '$(descriptor_number)>&-'"
+	else
+		assert_output_line " *to avoid start a service with 'setsid -f'"
+	fi
 	assert_kept_for service
 	assert_survivors
 }
@@ -102,7 +108,7 @@ fails() {
 
 @test "after a failure, what has not detached keeps the lock" {
 	fails dash 1
-	[[ $FORM == @(script|descriptor|link-F) ]] ||
+	[[ $FORM != @(command|file|link-o) ]] ||
 		grep -q 'has failed; keeping the lock for ' "$ERR" || fail "$CASE: no warning"
 	assert_kept_for a b
 	assert_survivors c d e
@@ -119,6 +125,7 @@ fails() {
 # bats test_tags=long
 @test "a step that detaches after the failure frees the lock" {
 	start dash '(exec 3>&- 9>&-; read -r _ <go; setsid -f idle service) & echo $! >step.pid; exit 3'
+	running step
 	wait_until is_kept_for step
 	echo >go
 	assert_survivors service

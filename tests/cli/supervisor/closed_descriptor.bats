@@ -105,3 +105,47 @@ print(subprocess.os.getpid(), file=open("holder.pid", "w"), flush=True); signal.
 	running step
 	assert_survivors daemon
 }
+
+# outlive END: a service and a step have the descriptor, and the shell then ends in that way.
+outlive() {
+	start dash "setsid -f server service; server step & read -r _ <go; $1"
+	started service step
+	echo >go
+	wait_until is_kept_for service
+}
+
+@test "reset --now frees a descriptor's lock, and spares what it lists as running" {
+	FORM=descriptor
+	outlive 'exit 0'
+	run on_lock status
+	assert_output_line " *to avoid close the descriptor for a service, as with '9>&-'; deleting the file frees the lock now"
+	run on_lock reset --now
+	assert_output_matches "may keep running: .*$(<service.pid) \(server\)"
+	assert_survivors service step
+	assert_free
+}
+
+# bats test_tags=long
+@test "it still stops the step of an interrupted job, and a plain reset stops all" {
+	for FORM in descriptor link; do
+		outlive 'kill $$'
+		run on_lock reset --now
+		assert_output_matches 'free now, but its (script|command) may keep running for up to'
+		assert_survivors service
+		outlive 'exit 1'
+		on_lock reset -q
+		assert_survivors
+	done
+}
+
+# bats test_tags=long
+@test "deleting the file frees the lock beside a service, but not beside the step of a failed job" {
+	FORM=descriptor
+	outlive 'exit 1'
+	run on_lock status
+	assert_output_line " *to avoid close the descriptor for a service, as with '9>&-'"
+	rm file
+	wait_until eval 'on_lock status | grep -q "kept for $(<step.pid) (server)$"'
+	assert_kept_for step
+	assert_survivors service
+}

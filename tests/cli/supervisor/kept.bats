@@ -58,6 +58,20 @@ end_survivor() {
 	done
 }
 
+# bats test_tags=long
+@test "with --wait-all, the advice fits, and reset --now promises nothing to a daemon" {
+	background "$NETFLOCK" --wait-all "$lock" -c 'setsid sleep 600 & echo $!'
+	wait_for_line "$OUT" .
+	SURVIVOR=$(<"$OUT")
+	wait_until is_named
+	try status "$lock"
+	assert_output_matches 'to avoid leave out --wait-all'
+	try reset --now "$lock"
+	assert_output_matches 'its command may keep running for up to'
+	finish
+	process_gone "$SURVIVOR"
+}
+
 @test "the keeper leaves no pipe of the caller open" {
 	mkfifo pipe
 	background cat pipe

@@ -866,8 +866,10 @@ TEST(an_abandoned_lock_abandons_its_connection)
 TEST(the_same_survivors_are_published_once)
 {
 	set_up(&(const struct scene){ .name = "survivors" });
-	lock_name_survivors(lock, "7 (sleep)");
-	lock_name_survivors(lock, "7 (sleep)");
+	lock_name_survivors(
+	    lock, &(struct lock_survivors){ .names = "7 (sleep)" });
+	lock_name_survivors(
+	    lock, &(struct lock_survivors){ .names = "7 (sleep)" });
 	assert_int_equal(published, 1);
 }
 

@@ -338,7 +338,8 @@ TEST(a_holder_writes_beside_the_file_who_it_is)
 		    limit);
 		assert_int_equal(getxattr(JOB, "user.other", name, 16), 6);
 		advance_to(30);
-		lock_name_survivors(lock, "7 (sleep)");
+		lock_name_survivors(
+		    lock, &(struct lock_survivors){ .names = "7 (sleep)" });
 		assert_int_equal(find("job"), 1);
 		assert_string_equal(found->token, "web1");
 		assert_string_equal(found->owner.user, "ann");
@@ -356,7 +357,7 @@ TEST(the_longest_signature_is_not_cut)
 {
 	static struct owner owner;
 	static char token[TOKEN_ROOM];
-	char survivors[LIMIT_SURVIVORS] = "";
+	struct lock_survivors survivors = { .names = "" };
 
 	set_up("job");
 	add(getpid(), NULL, WRITES);
@@ -369,12 +370,14 @@ TEST(the_longest_signature_is_not_cut)
 	want.limit = 0;
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_OK);
-	lock_name_survivors(
-	    lock, memset(survivors, 's', sizeof(survivors) - 1));
+	memset(survivors.names, 's', sizeof(survivors.names) - 1);
+	memset(survivors.cure, 'c', sizeof(survivors.cure) - 1);
+	lock_name_survivors(lock, &survivors);
 	assert_true(find("job") == 1 && found->shared);
 	assert_string_equal(found->token, token);
 	assert_string_equal(found->owner.command, owner.command);
-	assert_string_equal(found->survivors, survivors);
+	assert_string_equal(found->survivors, survivors.names);
+	assert_string_equal(found->cure, survivors.cure);
 }
 
 TEST(the_list_of_locks_names_each_holder_and_waiter_of_the_file_once)

@@ -842,15 +842,21 @@ TEST(a_token_may_be_as_long_as_its_kind_of_lock_allows)
 TEST(only_a_relative_path_of_an_existing_file_is_warned_of)
 {
 	static const struct call calls[] = {
-		{ .line = "./file c", .said = "./file" RELATIVE },
-		{ .line = "acquire -t30 ./file", .said = "./file" RELATIVE },
-		{ .line = "-q ./file c" },
+		{ .line = "dir/file c", .said = "dir/file" RELATIVE },
+		{ .line = "acquire -t30 dir/file",
+		    .said = "dir/file" RELATIVE },
+		{ .line = "--protocol redis-py ./file c",
+		    .said = "./file" RELATIVE },
+		{ .line = "./file c" },
+		{ .line = "-q dir/file c" },
 		{ .line = "file c" },
 		{ .line = "~/file c" },
-		{ .line = "./missing c" },
-		{ .line = "status ./file" },
+		{ .line = "dir/missing c" },
+		{ .line = "status dir/file" },
 	};
 
+	assert_int_equal(mkdir("dir", 0700), 0);
+	write_file("dir/file", "");
 	write_file("file", "");
 	CHECK_CALLS(calls, NULL);
 }

@@ -193,7 +193,8 @@ TEST(the_tail_describes_the_request_and_its_client)
 		assert_printed(tails[i].tail, "a tail");
 	}
 	hold(NULL);
-	lock_name_survivors(&n->lock, "8 (sleep)");
+	lock_name_survivors(
+	    &n->lock, &(struct lock_survivors){ .names = "8 (sleep)" });
 	n->lock.failed_run = (struct lock_failed_run){ 1, 40 };
 	ask(LOCK_RENEW, RENEW("7000 -"), "[ok 1 0]", RESULT_OK);
 	assert_string_equal(server.tail + TOKEN_SIZE,

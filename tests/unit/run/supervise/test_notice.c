@@ -64,10 +64,11 @@ syslog_is_journal(int fd, const char *stream)
 }
 
 void
-renewal_name_survivors(struct renewal *r, const char *text, bool prompt)
+renewal_name_survivors(
+    struct renewal *r, const struct lock_survivors *s, bool prompt)
 {
 	(void)r;
-	snprintf(t.named, sizeof(t.named), "%s", text);
+	snprintf(t.named, sizeof(t.named), "%s", s->names);
 	t.prompt = prompt;
 }
 
@@ -669,6 +670,7 @@ static void
 say_two(struct loop *l)
 {
 	t.work.kept = (struct workload_group)TWO;
+	l->plan.kept |= l->actions.todo == PLAN_SAY_KEPT;
 	survivors_say(l, &(struct plan_event){ .number = 2 });
 }
 
@@ -818,7 +820,8 @@ TEST(the_server_learns_which_processes_keep_the_lock)
 	};
 
 	for (size_t i = 0; i < COUNT(rows); i++) {
-		prepare(&rows[i].row)->outlived = rows[i].outlived;
+		prepare(&rows[i].row)->plan.main_ending =
+		    rows[i].outlived ? ENDING_NORMAL : ENDING_NONE;
 		t.work.counted = (struct workload_group)ONE;
 		t.work.kept = (struct workload_group)TWO;
 		survivors_publish(&t.loop);

@@ -540,20 +540,26 @@ TEST(news_for_the_server_cause_one_renewal_at_once)
 {
 	prepare(&waiting);
 	renewal_tend(t.renewal, PLAN_RENEW_HOLD);
-	renewal_name_survivors(t.renewal, "", true);
-	renewal_name_survivors(t.renewal, "1 (sh)", false);
-	renewal_name_survivors(t.renewal, "2 (sh)", true);
-	assert_string_equal(t.lock.survivors, "");
+	renewal_name_survivors(
+	    t.renewal, &(struct lock_survivors){ .names = "" }, true);
+	renewal_name_survivors(
+	    t.renewal, &(struct lock_survivors){ .names = "1 (sh)" }, false);
+	renewal_name_survivors(
+	    t.renewal, &(struct lock_survivors){ .names = "2 (sh)" }, true);
+	assert_string_equal(t.lock.survivors.names, "");
 	assert_false(is_cancelled(PLAN_RENEW_HOLD));
-	assert_string_equal(t.lock.survivors, "2 (sh)");
-	renewal_name_survivors(t.renewal, "3 (sh)", false);
-	assert_string_equal(t.lock.survivors, "3 (sh)");
+	assert_string_equal(t.lock.survivors.names, "2 (sh)");
+	renewal_name_survivors(
+	    t.renewal, &(struct lock_survivors){ .names = "3 (sh)" }, false);
+	assert_string_equal(t.lock.survivors.names, "3 (sh)");
 
 	for (int status = 0; status < 2; status++) {
 		prepare(&waiting);
 		renewal_tend(t.renewal, PLAN_RENEW_HOLD);
 		if (status == 0)
-			renewal_name_survivors(t.renewal, "1 (sh)", true);
+			renewal_name_survivors(t.renewal,
+			    &(struct lock_survivors){ .names = "1 (sh)" },
+			    true);
 		else
 			renewal_report_failure(
 			    t.renewal, (struct lock_failed_run){

@@ -17,6 +17,7 @@
 #include "run/background.h"
 #include "run/getting.h"
 #include "run/job.h"
+#include "run/supervise/ping.h"
 #include "run/workload/platform.h"
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
@@ -101,6 +102,9 @@ cmd_acquire(const struct options *o)
 	warn_of_pattern(spec.lock.name);
 	for (size_t i = 0; i < spec.lock.with_count; i++)
 		warn_of_pattern(spec.lock.with[i]);
+	/* A keeper may be putting off our last release.  It need not answer. */
+	ping_keepers(&(struct ping){ .name = spec.lock.name,
+	    .gap = PING_WIDE_GAP, .interrupt_fd = -1 });
 	if (job_open(&job, &spec, &f) == 0 && job_find_script(&job, &f) == 0 &&
 	    job_make_lock(&job, &f) == 0 &&
 	    getting_acquire(&job, &status, &f) == RESULT_OK)

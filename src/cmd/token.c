@@ -6,6 +6,7 @@
  * same token.
  */
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/time/deadline.h"
@@ -19,6 +20,7 @@
 #include "lock/lease.h"
 #include "lock/operator.h"
 #include "options/options.h"
+#include "run/supervise/ping.h"
 
 /* A longer lease counts as this long, which does not overflow in ns. */
 #define CENTURY_MS (INT64_C(100) * 365 * 24 * 3600 * 1000)
@@ -91,6 +93,23 @@ is_held(const struct lookup *l)
 	return deadline_now() < deadline_lease(&left, l->asked);
 }
 
+/* Whether the keeper of the calling script has taken on the release. */
+static bool
+ask_keeper(const struct lookup *l, enum ping_request request)
+{
+	struct snapshot_text first = AS_NAME(&l->lock);
+	char name[LIMIT_NAME + 1];
+
+	if (l->holder == NULL || l->holder->kind == SNAPSHOT_COMMAND)
+		return false;
+	/* Of several locks, a keeper goes by the first. */
+	(void)snapshot_name(&l->holder->names, &(size_t){ 0 }, &first);
+	snprintf(name, sizeof(name), "%.*s", (int)first.len, first.data);
+	return ping_keepers(&(struct ping){ .name = name, .gap = PING_WIDE_GAP,
+	    .until = deadline_now() + l->server.connect_ns, .interrupt_fd = -1,
+	    .request = request, .token = l->token });
+}
+
 /* Its keeper may be alive, although the server has no lease for it. */
 static int
 find_or_recall(struct lookup *l)
@@ -146,6 +165,8 @@ look_up(const struct options *o, int (*act)(struct lookup *l))
 
 	cmd_ignore_write_signals();
 	status = find_or_recall(&l);
+	if (status == STATUS_OK && ask_keeper(&l, PING_QUERY))
+		l.holder = NULL;
 	if (status == STATUS_OK)
 		status = act(&l);
 	snapshot_free(&l.lock);
@@ -204,7 +225,8 @@ cmd_renew(const struct options *o)
 }
 
 /*
- * A script's lock is free then, and its keeper is told.  A command's lock is
+ * A script's lock is free then, and its keeper is told, unless that takes the
+ * release on (design.md: a release beside a step).  A command's lock is
  * reset: nobody can give back what another process uses.
  */
 static int
@@ -219,6 +241,9 @@ release(struct lookup *l)
 
 	if (l->holder == NULL || l->holder->state == SNAPSHOT_COOLING)
 		return refuse(l);
+	if (ask_keeper(l, PING_RELEASE))
+		return l->holder->state == SNAPSHOT_REVOKED ? refuse(l)
+							    : STATUS_OK;
 	removal.release = l->holder->kind != SNAPSHOT_COMMAND;
 	if (operator_reset(&l->server, &removal, &f) != RESULT_OK)
 		return cmd_fail(l->name, &f);

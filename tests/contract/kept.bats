@@ -53,3 +53,18 @@ linger() {
 	wait_until no_keeper
 	process_gone "$(<"$OUT")"
 }
+
+# bats test_tags=pid
+@test "a release in the trap of a killed script does not free the lock beside its step" {
+	background bash -c 'token=$("$NETFLOCK" acquire $1 --stop-timeout 10m --pid $$ "$0") || exit
+		trap "\"$NETFLOCK\" release $1 $0 $token" EXIT; env --ignore-signal=TERM sh -c "echo \$\$; exec sleep 600"; true' "$lock" "$AS"
+	wait_for_line "$OUT" .
+	SURVIVOR=$(<"$OUT")
+	kill "$PID"
+	finish
+	try run $AS -n "$lock" true
+	assert_status 75
+	kill -KILL "$SURVIVOR"
+	wait_until no_keeper
+	assert_available
+}

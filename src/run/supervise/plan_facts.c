@@ -28,6 +28,12 @@ plan_is_outlived(const struct plan *p)
 }
 
 bool
+plan_is_handed_back(const struct plan *p)
+{
+	return p->stage == PLAN_RUNNING && p->release_at != 0;
+}
+
+bool
 plan_keeper_failed(const struct plan *p)
 {
 	return p->cause == PLAN_KEEPER_DIED || p->cause == PLAN_KEEPER_STOPPED;
@@ -38,8 +44,8 @@ plan_main_ending(const struct plan *p, struct ending_facts end)
 {
 	end.unwatched = !p->policy->foreground;
 	end.advisory = p->policy->advisory;
-	end.wait_all = p->policy->wait_all;
-	end.kill_all = p->policy->kill_all;
+	end.wait_all = p->policy->wait_all && p->release_at == 0;
+	end.kill_all = p->policy->kill_all && p->release_at == 0;
 	return ending_decide(&end);
 }
 

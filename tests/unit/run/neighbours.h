@@ -11,6 +11,7 @@
 
 #include "base/os/signal_names.h"
 #include "child.h"
+#include "run/supervise/handback.h"
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
 #include "run/workload/command.h"
@@ -105,7 +106,7 @@ ping_listen(const char *name, int *index)
 	return PINGS;
 }
 bool
-ping_answer(int listener)
+handback_answer(struct loop *l, int listener)
 {
 	called("answer");
 	return !given.pings_fail;

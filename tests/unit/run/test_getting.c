@@ -119,10 +119,11 @@ notify_status(const char *path, const char *text)
 	notify_send(path, text);
 }
 
-void
+bool
 ping_keepers(const struct ping *ping)
 {
 	t.ping = *ping;
+	return false;
 }
 
 int

@@ -11,6 +11,7 @@
 
 #include "base/error/failure.h"
 #include "base/message.h"
+#include "base/os/signals.h"
 #include "lock/lock.h"
 #include "options/job.h"
 #include "options/options.h"
@@ -20,7 +21,6 @@
 #include "run/supervise/ping.h"
 #include "run/workload/platform.h"
 #include "run/workload/script.h"
-#include "run/workload/signals.h"
 
 /* status and history take patterns, so one looks like a way to pause jobs. */
 static void

@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/os/signals.h"
 #include "base/time/deadline.h"
 #include "base/error/failure.h"
 #include "base/message.h"
@@ -22,7 +23,6 @@
 #include "cmd/revoke.h"
 #include "lock/connection.h"
 #include "options/options.h"
-#include "run/workload/signals.h"
 
 #define PROGRESS_AFTER (1000 * DEADLINE_MS)
 #define PROGRESS_EVERY (200 * DEADLINE_MS)

@@ -9,10 +9,10 @@
 
 #include "base/error/failure.h"
 #include "base/message.h"
+#include "base/os/descriptors.h"
 #include "base/os/proc.h"
 #include "base/os/task.h"
 #include "lock/lock.h"
-#include "run/workload/descriptors.h"
 #include "run/supervise/front.h"
 #include "run/job.h"
 #include "run/supervise/ping.h"

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/os/ancestry.h"
+#include "base/os/signals.h"
 #include "base/time/duration.h"
 #include "base/message.h"
 #include "lock/advice.h"
@@ -20,7 +21,6 @@
 #include "run/outage.h"
 #include "run/replace.h"
 #include "run/workload/scheduling.h"
-#include "run/workload/signals.h"
 
 /* How often we say that we wait, where no line can be kept up to date. */
 #define REPEAT_TIME (60000 * DEADLINE_MS)

@@ -16,6 +16,7 @@
 #include <stdint.h>
 
 #include "base/message.h"
+#include "base/os/signals.h"
 #include "base/owner.h"
 #include "lock/aliases.h"
 #include "lock/lock.h"
@@ -24,7 +25,6 @@
 #include "run/supervise/plan.h"
 #include "run/workload/command.h"
 #include "run/workload/scheduling.h"
-#include "run/workload/signals.h"
 #include "run/workload/workload.h"
 
 struct front_result;

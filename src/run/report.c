@@ -9,11 +9,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/os/descriptors.h"
 #include "base/text/json.h"
 #include "base/os/signal_names.h"
 #include "run/supervise/front.h"
 #include "run/job.h"
-#include "run/workload/descriptors.h"
 
 /* ------------------------------------------------------------------ */
 /* What came of it. */

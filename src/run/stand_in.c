@@ -6,11 +6,11 @@
 #include <unistd.h>
 
 #include "base/os/signal_names.h"
+#include "base/os/signals.h"
 #include "base/os/task.h"
 #include "lock/lock.h"
 #include "run/job.h"
 #include "run/workload/relay.h"
-#include "run/workload/signals.h"
 
 static bool
 has_children(void)

@@ -13,6 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/os/signals.h"
 #include "base/time/deadline.h"
 #include "base/error/failure.h"
 #include "base/message.h"
@@ -25,7 +26,6 @@
 #include "cmd/status/status.h"
 #include "lock/connection.h"
 #include "lock/operator.h"
-#include "run/workload/signals.h"
 
 #define ENTER "\x1b[?1049h\x1b[?25l" /* alternate screen, no cursor */
 #define LEAVE "\x1b[0m\x1b[?25h\x1b[?1049l"

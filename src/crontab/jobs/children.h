@@ -10,10 +10,10 @@
 #ifndef CRONTAB_CHILDREN_H
 #define CRONTAB_CHILDREN_H
 
+#include "base/os/signals.h"
 #include "crontab/jobs/output.h"
 #include "crontab/jobs/start.h"
 #include "crontab/plan/planner.h"
-#include "run/workload/signals.h"
 
 /* The exit status of a pass in which a job has failed. */
 #define CHILDREN_JOB_FAILED 1

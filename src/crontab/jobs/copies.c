@@ -5,9 +5,9 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "base/os/signals.h"
 #include "base/time/deadline.h"
 #include "crontab/parse/crontab.h"
-#include "run/workload/signals.h"
 
 static size_t
 count_due_lines(const struct crontab_job *job, int64_t due_ms)

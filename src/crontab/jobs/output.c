@@ -9,14 +9,14 @@
 #include <unistd.h>
 
 #include "base/message.h"
+#include "base/os/descriptors.h"
+#include "base/os/signals.h"
 #include "base/os/task.h"
 #include "base/os/title.h"
 #include "crontab/jobs/process_limit.h"
 #include "crontab/jobs/start.h"
 #include "options/options.h"
-#include "run/workload/descriptors.h"
 #include "run/workload/outlet.h"
-#include "run/workload/signals.h"
 
 #define SOCKET_TYPE (SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK)
 #define HOLD_MS 5000

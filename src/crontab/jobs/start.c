@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "base/message.h"
+#include "base/os/descriptors.h"
 #include "crontab/jobs/output.h"
-#include "run/workload/descriptors.h"
 
 /* A pipe, as under cron.  It holds all of INPUT, so it needs no writer. */
 static int

@@ -7,11 +7,11 @@
 #include <unistd.h>
 
 #include "base/message.h"
+#include "base/os/descriptors.h"
+#include "base/os/signals.h"
 #include "base/os/task.h"
 #include "base/time/deadline.h"
 #include "crontab/mail/spool.h"
-#include "run/workload/descriptors.h"
-#include "run/workload/signals.h"
 
 /* The output has ended, and the job's status may still belong in the mail. */
 #define STATUS_WAIT_MS 3000

@@ -11,10 +11,10 @@
 #include <unistd.h>
 
 #include "base/error/failure.h"
+#include "base/os/descriptors.h"
 #include "base/time/deadline.h"
 #include "crontab/mail/mail.h"
 #include "crontab/mail/quoted.h"
-#include "run/workload/descriptors.h"
 
 #define PATIENCE_MS 30000
 #define POLL_MS 20

@@ -7,11 +7,11 @@
 
 #include "base/error/failure.h"
 #include "base/message.h"
+#include "base/os/descriptors.h"
 #include "base/syslog.h"
 #include "crontab/mail/quoted.h"
 #include "crontab/mail/sendmail.h"
 #include "crontab/parse/call.h"
-#include "run/workload/descriptors.h"
 
 /* By default, Postfix refuses a mail of more than 10,240,000 bytes. */
 #define BODY_MAX 8000000

@@ -8,8 +8,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/os/signals.h"
 #include "base/os/task.h"
-#include "run/workload/signals.h"
 
 int
 local_wait(int fd, int operation, int64_t until, struct signals *signals)

@@ -6,12 +6,12 @@
 
 #include "base/os/proc.h"
 #include "base/os/signal_names.h"
+#include "base/os/signals.h"
 #include "base/os/title.h"
 #include "base/time/deadline.h"
 #include "run/members/moment.h"
 #include "run/members/traits.h"
 #include "run/members/tree.h"
-#include "run/workload/signals.h"
 
 /* timeout(1) and systemd signal netflock first, and the others after it. */
 #define DELAY (50 * DEADLINE_MS)

@@ -6,8 +6,8 @@
 #include <stdio.h>
 
 #include "base/message.h"
+#include "base/os/descriptors.h"
 #include "base/os/task.h"
-#include "run/workload/descriptors.h"
 #include "run/workload/script_stderr.h"
 
 #define QUEUE_SIZE 1024

@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/os/descriptors.h"
 #include "base/os/kernel.h"
 #include "base/os/proc.h"
 #include "base/os/signal_names.h"
@@ -16,7 +17,6 @@
 #include "base/time/backoff.h"
 #include "base/time/deadline.h"
 #include "run/members/moment.h"
-#include "run/workload/descriptors.h"
 #include "run/workload/observer.h"
 
 #define POLL_FIRST (1 * DEADLINE_MS)

@@ -8,10 +8,10 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "base/os/descriptors.h"
 #include "base/os/proc.h"
-#include "run/workload/descriptors.h"
+#include "base/os/syscalls.h"
 #include "run/workload/exits.h"
-#include "run/workload/syscalls.h"
 
 /* The kernel's first struct pidfd_info, which older headers lack. */
 struct process_info {

@@ -9,8 +9,8 @@
 #include <unistd.h>
 
 #include "base/message.h"
+#include "base/os/descriptors.h"
 #include "base/os/proc.h"
-#include "run/workload/descriptors.h"
 
 #define MODE 0666
 #define REJECT_EVERY_MS 100

@@ -13,12 +13,12 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
+#include "base/os/descriptors.h"
 #include "base/os/kernel.h"
 #include "base/os/proc.h"
 #include "lock/file/file_openers.h"
 #include "run/members/lineage.h"
 #include "run/members/traits.h"
-#include "run/workload/descriptors.h"
 #include "run/workload/observer.h"
 
 static bool

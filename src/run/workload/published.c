@@ -6,8 +6,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/os/descriptors.h"
 #include "base/os/kernel.h"
-#include "run/workload/descriptors.h"
 #include "run/workload/workload.h"
 
 /* The front has deadlines to keep, so a longer search is resumed later. */

@@ -14,12 +14,12 @@
 #include <unistd.h>
 
 #include "base/message.h"
+#include "base/os/descriptors.h"
+#include "base/os/signals.h"
 #include "base/os/task.h"
 #include "base/os/title.h"
 #include "lock/lock.h"
-#include "run/workload/descriptors.h"
 #include "run/workload/outlet.h"
-#include "run/workload/signals.h"
 
 #define CHUNK 65536
 /* The next holder may read the output, so the release waits this long. */

@@ -9,7 +9,7 @@
 
 #include "base/error/failure.h"
 #include "base/os/proc.h"
-#include "run/workload/syscalls.h"
+#include "base/os/syscalls.h"
 #include "base/os/task.h"
 #include "run/workload/platform.h"
 #include "run/workload/workload.h"

@@ -6,10 +6,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/os/descriptors.h"
 #include "base/os/proc.h"
-#include "run/workload/descriptors.h"
+#include "base/os/syscalls.h"
 #include "run/workload/observer.h"
-#include "run/workload/syscalls.h"
 
 /* A shell saves the descriptors that it redirects above those of its user. */
 #define SAVED_FIRST 10

@@ -23,5 +23,5 @@ new_calls() { cc -E -dM -include sys/syscall.h - </dev/null | sed -nE 's/^#defin
 	mapfile -t users < <(grep -rlE --include='*.c' "\b(SYS|__NR)_($(cut -d ' ' -f 1 <<<"$calls" | paste -sd '|'))\b" src tests/tools)
 	[ ${#users[@]} -gt 0 ]
 	cc -std=c23 -D_GNU_SOURCE -isystem "$old" -Isrc -fsyntax-only "${users[@]}"
-	cc -std=c23 -isystem "$old" -fsyntax-only -include src/run/workload/syscalls.h "$old/numbers.c"
+	cc -std=c23 -isystem "$old" -fsyntax-only -include src/base/os/syscalls.h "$old/numbers.c"
 }

@@ -9,17 +9,17 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/os/descriptors.h"
 #include "base/os/signal_names.h"
+#include "base/os/signals.h"
 #include "child.h"
 #include "run/supervise/handback.h"
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
 #include "run/workload/command.h"
-#include "run/workload/descriptors.h"
 #include "run/workload/platform.h"
 #include "run/workload/relay.h"
 #include "run/workload/script.h"
-#include "run/workload/signals.h"
 #include "run/workload/survey.h"
 #include "run/workload/workload.h"
 

@@ -11,15 +11,15 @@
 #include <sys/syscall.h>
 #include <sys/utsname.h>
 
+#include "base/os/descriptors.h"
 #include "base/os/kernel.h"
 #include "base/os/proc.h"
+#include "base/os/signals.h"
 #include "lock/token.h"
 #include "run/child.h"
 #include "run/supervise/page.h"
 #include "run/supervise/ping.h"
-#include "run/workload/descriptors.h"
 #include "run/workload/observer.h"
-#include "run/workload/signals.h"
 #include "support/clock.h"
 #include "support/needs.h"
 

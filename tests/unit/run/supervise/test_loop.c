@@ -11,12 +11,12 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
+#include "base/os/signals.h"
 #include "run/supervise/notice.h"
 #include "run/supervise/renewal.h"
 #include "run/supervise/survivors.h"
 #include "run/testing.h"
 #include "run/workload/script.h"
-#include "run/workload/signals.h"
 #include "run/workload/workload.h"
 #include "support/wait.h"
 

@@ -7,9 +7,9 @@
 #include <sys/syscall.h>
 #include <sys/utsname.h>
 
+#include "base/os/descriptors.h"
 #include "base/os/kernel.h"
 #include "run/child.h"
-#include "run/workload/descriptors.h"
 
 static const char *release; /* NULL: the real one */
 

@@ -14,20 +14,20 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
+#include "base/os/descriptors.h"
 #include "base/os/kernel.h"
+#include "base/os/signals.h"
 #include "lock/backend.h"
 #include "run/child.h"
 #include "run/members/clients.h"
 #include "run/session.h"
 #include "run/transcript.h"
 #include "run/workload/command.h"
-#include "run/workload/descriptors.h"
 #include "run/workload/launch.h"
 #include "run/workload/outlet.h"
 #include "run/workload/relay.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/script.h"
-#include "run/workload/signals.h"
 #include "run/workload/survey.h"
 #include "support/clock.h"
 #include "support/needs.h"

@@ -8,7 +8,7 @@
 
 #include "support/test.h"
 
-#include "run/workload/descriptors.h"
+#include "base/os/descriptors.h"
 
 enum outcome { REPLACED, NOT_PREPARED, LEFT_FREE, LEFT_OPEN };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/signals.h"
+#include "base/os/signals.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -11,7 +11,7 @@
 
 #include "base/time/deadline.h"
 #include "base/os/signal_names.h"
-#include "run/workload/descriptors.h"
+#include "base/os/descriptors.h"
 
 #define BIT(name) SIGNAL_BIT(SIG##name)
 /* For the kernel.  SIGRTMIN is higher: libc keeps some for itself. */

@@ -23,7 +23,7 @@
 #include "base/os/signal_names.h"
 #include "base/os/task.h"
 #include "run/workload/init.h"
-#include "run/workload/signals.h"
+#include "base/os/signals.h"
 #include "support/needs.h"
 
 /* What a child sees that has taken its signals: its wait status. */

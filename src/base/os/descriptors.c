@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/descriptors.h"
+#include "base/os/descriptors.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/os/proc.h"
-#include "run/workload/syscalls.h"
+#include "base/os/syscalls.h"
 
 /* If /proc does not say what is open: no shell uses higher numbers. */
 #define BLIND_MAX 4096

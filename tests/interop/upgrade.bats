@@ -72,3 +72,19 @@ assert_step() {
 	assert_in_table '--ttl 30s'
 	assert_step 's/--schedule/--ttl 30s &/' '0 30000$'
 }
+
+@test "the helper of a job that fails is started with setsid" {
+	write_job 'netflock $lock -c "sleep 600 >log 2>&1 & echo \$! >pid; exit 1"' 'netflock -w 1 $lock true; result=$?' \
+		'kill $(cat pid); netflock $lock true; echo $result'
+	assert_results '0 0' '0 75'
+	assert_in_table '-v'
+	assert_matches "$(old netflock -v "$lock" -c 'sleep 0.5 & exit 1' 2>&1)" 'left processes behind'
+	assert_step 's/sleep 600/setsid &/' '0 0'
+}
+
+@test "a script that locks a file by two spellings loses the inner lock" {
+	write_job 'netflock ./FILES netflock $PWD/FILES echo ran'
+	assert_results '0 ran' '64 '
+	assert_matches "$(old sh FILES 2>&1)" 'this NAME is a relative path'
+	assert_step 's/ netflock $PWD.FILES//' '0 ran'
+}

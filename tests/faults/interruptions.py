@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor limit=420 plain-only short=--sample
+# suite: tier=full area=supervisor limit=700 plain-only short=--sample
 """Every form of holding a lock, stopped in every way, with every kind of workload (TAP).
 
 usage: interruptions.py [--rounds N] [--jobs N] [--defaults] [--[no-]old-kernel] [--sample] [FORM/STOP/WORKLOAD]...
@@ -12,7 +12,8 @@ It is the default before 6.15.
 
 In each cell a second job waits for the lock.  The oracle is outside netflock: the workers write down the time as they
 work, the second job writes down when it started, and no worker's time may be later.  The second job must also get the
-lock without help, except where the manual says that a survivor keeps it.
+lock without help, except where the manual says that a survivor keeps it.  Where an old kernel cannot show that the
+script was killed, its detached step must run on as a service, without the lock.
 
 The job also has bystanders.  An interruption must leave all of them alive; a reset or a lost lease only those that have
 left a script or a descriptor.
@@ -52,6 +53,8 @@ FORMS = {
     "command": 'netflock "$LOCK" sh ./job',
     "-c": "netflock \"$LOCK\" -c '. ./job'",
     "--pid": "sh -c '. ./before; netflock acquire --pid $$ \"$LOCK\" >/dev/null || exit; . ./job'",
+    "release": "bash -c '. ./before; token=$(netflock acquire --pid $$ \"$LOCK\") || exit; "
+               "trap \"netflock release $LOCK $token\" EXIT; . ./job'",
     "descriptor": "sh -c '. ./before; exec 9>\"$LOCK\"; netflock 9 || exit; . ./job'",
     "link": 'flock "$LOCK" sh ./job',
 }
@@ -81,8 +84,13 @@ PLAIN_USER = f"setpriv --reuid 65534 --inh-caps {CAPABILITIES} --ambient-caps {C
 NEED_ROOT = ("sudo", "unkillable")
 # A worker that ignores HUP runs as under nohup.
 DETACHED = ("ignore", "closed", "session", "closed-session", "nohup", "followed", "playbook")
+# Of those, these have no parent but the script.
+DIRECTLY_DETACHED = ("ignore", "closed", "session", "closed-session", "nohup", "unkillable")
+FAILURES = ("fail", "fail-reset")
 TERMINAL_STOPS = ("ctrl-c", "hangup")
 LOSSES = ("reset", "lost-lease")
+# Nothing can stop that process, or keep the lock for it.
+IMPOSSIBLE = ("lost-lease", "unkillable")
 
 # How each bystander is started.  It survives TERM and INT, so netflock would have to KILL it.
 BYSTANDER = "#!/bin/sh\ntrap '' TERM INT; echo $$ >$1.pid; exec sleep 600\n"
@@ -90,6 +98,7 @@ OLDER = {"older": "nohup {} &", "filter": "(trap '' HUP; exec {}) &"}
 SERVICES = {"daemon": "setsid -f {}", "orphan": "(nohup {} &)"}
 # These leave only a job whose shell has the lock's descriptor, and would otherwise keep the lock.
 DISMISSED = {"session": "setsid {} &", "service": "nohup {} &"}
+BY_PID = ("--pid", "release")
 WITH_DESCRIPTOR = ("descriptor", "link")
 IN_PROCESS_GROUP = {"older", "filter", "service", "orphan"}
 
@@ -128,7 +137,9 @@ STOPS = {
     "kill-group": lambda cell: os.killpg(cell.job.pid, signal.SIGKILL),
     "kill-shell": lambda cell: send([int(cell.read("shell"))], signal.SIGKILL),
     "kill-pattern": lambda cell: cell.kill_matching("./job"),
-    "reset": lambda cell: subprocess.run([chaos.NETFLOCK, "reset", "-q", cell.lock], env=cell.env, check=True),
+    "fail": lambda cell: cell.fail(),
+    "fail-reset": lambda cell: (cell.fail(), cell.reset()),
+    "reset": lambda cell: cell.reset(),
     "lost-lease": lambda cell: cell.server.probe("ACL", "DELUSER", cell.directory.name),
 }
 
@@ -172,6 +183,23 @@ class Cell:
         send(victims, signal.SIGSTOP)
         send(victims, signal.SIGKILL)
 
+    def reset(self):
+        subprocess.run([chaos.NETFLOCK, "reset", "-q", self.lock], env=self.env, check=True)
+
+    def fail(self):
+        """The script exits with 3 beside its step."""
+        (self.directory / "fail").write_text("\n")
+        status = [chaos.NETFLOCK, "status", self.lock]
+        await_true("no step keeps the lock", lambda: b"kept for" in subprocess.check_output(status, env=self.env))
+
+    def stop_unseen(self):
+        """The script is reaped before the keeper can read its status from the zombie."""
+        ours = [pid for pid, words in self.processes().items() if words.startswith(("netflock", "lock-keeper"))]
+        send(sorted(ours), signal.SIGSTOP)
+        STOPS[self.stop](self)
+        await_true("the script is not reaped", lambda: not Path(f"/proc/{self.read('shell').strip()}").exists())
+        send(sorted(ours, reverse=True), signal.SIGCONT)
+
     def settings(self):
         """The first job has a user of its own, so that it alone can be cut off from the server."""
         self.server.probe("ACL", "SETUSER", self.directory.name, "on", "nopass", "allkeys", "allcommands")
@@ -192,12 +220,19 @@ class Cell:
         # A detached step that a holder of the descriptor starts with "9>&- &" would leave the job.
         if "9>&- &" in step:
             step = f"sh -c {shlex.quote(step)} 3>&- 9>&-; true"
+        if self.stop in FAILURES:
+            step = self.in_failing_script(step)
         (self.directory / "before").write_text(start_lines(OLDER))
         (self.directory / "backup").write_text(BACKUP)
         (self.directory / "playbook").write_text(PLAYBOOK)
         (self.directory / "job").write_text(f"echo $$ >shell\n{start_lines(self.services())}sh ./pause\n{step}\n")
         (self.directory / "pause").write_text("read -r _ <go\n")
         os.mkfifo(self.directory / "go")
+
+    def in_failing_script(self, step):
+        """The subshell has no descriptor, which would keep the lock by itself."""
+        os.mkfifo(self.directory / "fail")
+        return f"({step}) 3>&- 9>&- & read -r _ <fail; exit 3"
 
     def start_job(self):
         self.write_scripts()
@@ -218,13 +253,19 @@ class Cell:
         threading.Thread(target=self.job.wait).start()  # a real parent reaps at once, which hides the status
 
     def services(self):
-        return {**SERVICES, **(DISMISSED if self.form in WITH_DESCRIPTOR else {})}
+        return {**SERVICES, **(DISMISSED if self.form in WITH_DESCRIPTOR or self.stop in FAILURES else {})}
 
     def survivor_keeps_lock(self):
         """As with flock(1), a process that has the descriptor is stopped only if the lock is taken away."""
         has_descriptor = self.form in WITH_DESCRIPTOR and not self.workload.startswith("closed")
-        keeps = has_descriptor or self.status_is_hidden() or self.workload in DETACHED
-        return self.workload == "unkillable" or (keeps and self.stop not in LOSSES)
+        keeps = has_descriptor or self.status_is_hidden() or self.workload in DETACHED or self.stop == "fail"
+        return self.workload == "unkillable" or (keeps and self.stop not in (*LOSSES, "fail-reset"))
+
+    def step_passes_for_service(self):
+        """Without a status and a signal, a script that is killed looks like one that leaves a service behind."""
+        killed_unseen = self.status_is_hidden() and self.form != "link" and self.stop in ("kill-shell", "kill-pattern")
+        has_descriptor = self.form == "descriptor" and "9>&-" not in WORKLOADS[self.workload]
+        return killed_unseen and self.workload in DIRECTLY_DETACHED and not has_descriptor
 
     def status_is_hidden(self):
         return self.options.old_kernel and not self.is_command()
@@ -248,8 +289,9 @@ class Cell:
                                      cwd=self.directory, env=self.env)
         await_true("the next job did not queue", lambda: self.server.probe("ZCARD", f"netflock:{{{self.lock}}}:queue"))
         self.await_discovery()
-        STOPS[self.stop](self)
-        if self.survivor_keeps_lock():
+        is_limit = self.step_passes_for_service()
+        self.stop_unseen() if is_limit else STOPS[self.stop](self)
+        if self.survivor_keeps_lock() and not is_limit:
             with contextlib.suppress(subprocess.TimeoutExpired):
                 self.next.wait(6 if self.options.defaults else 1.5)
             await_true("the workers do not die", self.end_workers)
@@ -257,12 +299,14 @@ class Cell:
         if self.next.returncode != 0:
             raise Failure(f"the next job ended with {self.next.returncode}")
         overlap = max(map(int, self.read("progress").split())) - int(self.read("next"))
-        if overlap > 0:
+        if is_limit:
+            await_true("the step does not run on", lambda: int(self.read("progress").split()[-1]) > int(self.read("next")))
+        elif overlap > 0:
             raise Failure(f"the old job worked {overlap / 1e6:.1f} ms into the next one")
         self.check_bystanders()
 
     def bystanders(self):
-        return set(self.services()) | set(OLDER if self.form in ("--pid", "descriptor") else ())
+        return set(self.services()) | set(OLDER if self.form in (*BY_PID, "descriptor") else ())
 
     def is_alive(self, name):
         pid = self.read(f"{name}.pid").strip()
@@ -273,12 +317,12 @@ class Cell:
     def check_bystanders(self):
         alive, expected = set(filter(self.is_alive, self.bystanders())), self.bystanders()
         if self.stop in LOSSES:
-            expected -= set(OLDER if self.form == "--pid" else SERVICES if self.is_command() else ())
+            expected -= set(OLDER if self.form in BY_PID else SERVICES if self.is_command() else ())
         elif self.stop == "kill-group":
             expected -= IN_PROCESS_GROUP
         if alive != expected:
             raise Failure(f"stopped: {sorted(expected - alive)}; left alive: {sorted(alive - expected)}")
-        if self.workload == "trap" and self.stop not in (*LOSSES, "kill-group", "kill-pattern"):
+        if self.workload == "trap" and self.stop not in (*LOSSES, "fail-reset", "kill-group", "kill-pattern"):
             await_true("the trap's daemon was stopped", lambda: self.is_alive("restarted"), 5)
 
     def await_survey(self):
@@ -298,7 +342,7 @@ class Cell:
     def await_discovery(self):
         """An untagged orphan is found only if the keeper has seen it before, or the script leads its group."""
         untagged = self.workload in NEED_ROOT or self.form == "link"
-        if self.workload == "unkillable" and self.form not in ("--pid", "descriptor"):
+        if self.workload == "unkillable" and self.form not in (*BY_PID, "descriptor"):
             await_true("no warning", lambda: "cannot be killed" in self.read("said"))
         elif self.workload == "trap" or (untagged and (self.stop == "timeout" or self.workload in DETACHED)):
             self.await_survey()  # only a survey shows a trap
@@ -332,17 +376,9 @@ def sample_cells():
             for i, stop in enumerate(STOPS) for j, workload in enumerate(WORKLOADS)]
 
 
-def is_documented_limit(form, stop, workload, old_kernel):
-    if (stop, workload) == ("lost-lease", "unkillable"):  # nothing can stop it, or keep the lock for it
-        return True
-    # Without a status and a signal, a script that is killed looks like one that leaves a service behind.
-    killed_unseen = old_kernel and form in ("--pid", "descriptor") and stop in ("kill-shell", "kill-pattern")
-    return killed_unseen and workload in (*DETACHED, "unkillable")
-
-
 def choose_cells(options):
     cells, patterns = sample_cells() if options.sample else itertools.product(FORMS, STOPS, WORKLOADS), options.cells
-    names = ["/".join(cell) for cell in cells if not is_documented_limit(*cell, options.old_kernel)]
+    names = ["/".join(cell) for cell in cells if cell[1:] != IMPOSSIBLE]
     return [name for name in names if any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns or ["*"])]
 
 

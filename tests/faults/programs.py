@@ -23,7 +23,7 @@ from interruptions import LOSSES, TOOLS, Failure, await_true  # noqa: E402
 
 NGINX = str(TOOLS.parent / "nginx")
 FORMS = ("command", "--pid", "descriptor", "link")
-STOPS = ("term-group", "ctrl-c", "kill-shell", "reset", "lost-lease")
+STOPS = ("term-group", "ctrl-c", "kill-shell", "fail", "reset", "lost-lease")
 PROGRESS_BEFORE_STOP = 100  # lines, of which a worker writes one every 10 ms
 # As root, nginx switches to the user nobody, which the user namespace of tests/run lacks.
 WITHOUT_ROOT = "unshare --map-user=1 " * ("PRETENDED_ROOT" in os.environ)
@@ -92,7 +92,10 @@ class ProgramCell(interruptions.Cell):
 
     def write_scripts(self):
         """The program runs in the foreground, so that its own handler gets Ctrl-C."""
-        job = ["echo $$ >shell", *DAEMONS.values(), "read -r _ <go", WORKLOADS[self.workload], "true\n"]
+        step = f"{WORKLOADS[self.workload]}; true"
+        if self.stop == "fail":
+            step = self.in_failing_script(step)
+        job = ["echo $$ >shell", *DAEMONS.values(), "read -r _ <go", step, ""]
         for name, text in {**FILES, "before": "", "job": "\n".join(job)}.items():
             (self.directory / name).write_text(text)
         os.mkfifo(self.directory / "go")
@@ -105,7 +108,8 @@ class ProgramCell(interruptions.Cell):
     def survivor_keeps_lock(self):
         """The program has the descriptor, and survives if only its shell is killed."""
         has_descriptor = self.form in interruptions.WITH_DESCRIPTOR and self.stop == "kill-shell"
-        return self.stop not in LOSSES and (has_descriptor or self.status_is_hidden() or self.workload not in ATTACHED)
+        keeps = has_descriptor or self.status_is_hidden() or self.workload not in ATTACHED or self.stop == "fail"
+        return keeps and self.stop not in LOSSES
 
     def bystanders(self):
         return set(DAEMONS)

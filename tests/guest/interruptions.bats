@@ -37,4 +37,16 @@ cells() {
 	KERNEL=--old-kernel
 	cells --pid kill-shell/substitution term-group/cleanup hangup/pipeline
 	cells descriptor kill-shell/closed-forks term-all/closed timeout/closed-polled
+	cells release term-group/cleanup kill-shell/session fail/pipeline
+}
+
+@test "a failed job does not overlap the next one" {
+	cells command fail/pipeline fail-reset/ignore
+	cells --pid fail/playbook
+	cells descriptor fail/closed
+	cells link fail-reset/cleanup
+}
+
+@test "a release in an EXIT trap does not overlap the next job" {
+	cells release term-group/cleanup term-all/session reset/ignore fail/nohup
 }

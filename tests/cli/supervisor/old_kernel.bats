@@ -98,6 +98,22 @@ assert_lock_is() {
 	done
 }
 
+# bats test_tags=long
+@test "a release just before the script's end may have come from a trap, so it changes none of that" {
+	local text result
+	ACQUIRE='token=$("$NETFLOCK" acquire --pid $$ "$lock")'
+	while read -r result text; do
+		start_seen bash "$text"' & pause; "$NETFLOCK" release "$lock" "$token"; kill -STOP $$'
+		echo 1<>go
+		wait_until is_stopped "$PID"
+		unseen eval 'kill -CONT "$PID"; finish'
+		assert_lock_is "$result"
+	done <<-'EOF'
+		kept step
+		free setsid step
+	EOF
+}
+
 @test "a service also frees it if the keeper has seen it with the script, or if it has not yet detached when that ends" {
 	for ACQUIRE in "$ACQUIRE" "$DESCRIPTOR"; do
 		start_seen sh 'nohup step >log 2>&1 & pause'

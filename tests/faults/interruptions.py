@@ -194,7 +194,7 @@ class Cell:
 
     def stop_unseen(self):
         """The script is reaped before the keeper can read its status from the zombie."""
-        ours = [pid for pid, words in self.processes().items() if words.startswith(("netflock", "lock-keeper"))]
+        ours = [pid for pid, words in self.processes().items() if words.startswith(("netflock", "lock-"))]
         send(sorted(ours), signal.SIGSTOP)
         STOPS[self.stop](self)
         await_true("the script is not reaped", lambda: not Path(f"/proc/{self.read('shell').strip()}").exists())
@@ -265,7 +265,8 @@ class Cell:
         """Without a status and a signal, a script that is killed looks like one that leaves a service behind."""
         killed_unseen = self.status_is_hidden() and self.form != "link" and self.stop in ("kill-shell", "kill-pattern")
         has_descriptor = self.form == "descriptor" and "9>&-" not in WORKLOADS[self.workload]
-        return killed_unseen and self.workload in DIRECTLY_DETACHED and not has_descriptor
+        hides_nohup = self.workload == "nohup" and self.form != "release"  # dash does, from a worker that handles HUP
+        return killed_unseen and self.workload in DIRECTLY_DETACHED and not has_descriptor and not hides_nohup
 
     def status_is_hidden(self):
         return self.options.old_kernel and not self.is_command()

@@ -5,7 +5,7 @@
 #define KEEP FATE_KEEP
 #define STOP FATE_STOP
 
-/* The further memberships are always left alone. */
+/* A process that has left, or was dismissed, is left alone. */
 static const enum fate fates[ENDING_COUNT][MEMBERSHIP_COUNT] = {
 	/* clang-format off */
 	/*                           attached detached tied */

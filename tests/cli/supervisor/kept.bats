@@ -101,6 +101,20 @@ end_survivor() {
 	logger_end
 }
 
+# bats test_tags=long
+@test "it also names the step of a failed job that a lost lease has stopped" {
+	logger_start
+	terms 1200
+	background env "ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0" "LD_PRELOAD=$TOOLS/logshim.so" \
+		"$NETFLOCK" $TERMS "$lock" -c 'sleep 600 & echo $!; exit 1'
+	finish
+	server_stop
+	wait_for_line "$LOG" "lock lost: .*; stopped $(<"$OUT") "
+	server_cont
+	wait_until no_keeper
+	logger_end
+}
+
 @test "--max-runtime ends with the call, but stops all of a job that still runs" {
 	local limit
 	limit=$(lasting 3000)ms

@@ -11,16 +11,15 @@
 
 #include "base/error/failure.h"
 #include "base/message.h"
-#include "base/os/signals.h"
 #include "lock/lock.h"
 #include "options/job.h"
 #include "options/options.h"
 #include "run/background.h"
 #include "run/getting.h"
 #include "run/job.h"
-#include "run/supervise/ping.h"
 #include "run/workload/platform.h"
 #include "run/workload/script.h"
+#include "base/os/signals.h"
 
 /* status and history take patterns, so one looks like a way to pause jobs. */
 static void
@@ -102,9 +101,6 @@ cmd_acquire(const struct options *o)
 	warn_of_pattern(spec.lock.name);
 	for (size_t i = 0; i < spec.lock.with_count; i++)
 		warn_of_pattern(spec.lock.with[i]);
-	/* A keeper may be putting off our last release.  It need not answer. */
-	ping_keepers(&(struct ping){ .name = spec.lock.name,
-	    .gap = PING_WIDE_GAP, .interrupt_fd = -1 });
 	if (job_open(&job, &spec, &f) == 0 && job_find_script(&job, &f) == 0 &&
 	    job_make_lock(&job, &f) == 0 &&
 	    getting_acquire(&job, &status, &f) == RESULT_OK)

@@ -6,7 +6,6 @@
  * same token.
  */
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/time/deadline.h"
@@ -20,7 +19,7 @@
 #include "lock/lease.h"
 #include "lock/operator.h"
 #include "options/options.h"
-#include "run/supervise/ping.h"
+#include "run/supervise/handback.h"
 
 /* A longer lease counts as this long, which does not overflow in ns. */
 #define CENTURY_MS (INT64_C(100) * 365 * 24 * 3600 * 1000)
@@ -93,21 +92,11 @@ is_held(const struct lookup *l)
 	return deadline_now() < deadline_lease(&left, l->asked);
 }
 
-/* Whether the keeper of the calling script has taken on the release. */
-static bool
-ask_keeper(const struct lookup *l, enum ping_request request)
+/* How long the keeper of the calling script may take to answer. */
+static int64_t
+keeper_deadline(const struct lookup *l)
 {
-	struct snapshot_text first = AS_NAME(&l->lock);
-	char name[LIMIT_NAME + 1];
-
-	if (l->holder == NULL || l->holder->kind == SNAPSHOT_COMMAND)
-		return false;
-	/* Of several locks, a keeper goes by the first. */
-	(void)snapshot_name(&l->holder->names, &(size_t){ 0 }, &first);
-	snprintf(name, sizeof(name), "%.*s", (int)first.len, first.data);
-	return ping_keepers(&(struct ping){ .name = name, .gap = PING_WIDE_GAP,
-	    .until = deadline_now() + l->server.connect_ns, .interrupt_fd = -1,
-	    .request = request, .token = l->token });
+	return deadline_now() + l->server.connect_ns;
 }
 
 /* Its keeper may be alive, although the server has no lease for it. */
@@ -165,7 +154,8 @@ look_up(const struct options *o, int (*act)(struct lookup *l))
 
 	cmd_ignore_write_signals();
 	status = find_or_recall(&l);
-	if (status == STATUS_OK && ask_keeper(&l, PING_QUERY))
+	if (status == STATUS_OK &&
+	    handback_is_pending(l.name, l.token, keeper_deadline(&l)))
 		l.holder = NULL;
 	if (status == STATUS_OK)
 		status = act(&l);
@@ -241,7 +231,7 @@ release(struct lookup *l)
 
 	if (l->holder == NULL || l->holder->state == SNAPSHOT_COOLING)
 		return refuse(l);
-	if (ask_keeper(l, PING_RELEASE))
+	if (handback_release(l->name, l->token, keeper_deadline(l)))
 		return l->holder->state == SNAPSHOT_REVOKED ? refuse(l)
 							    : STATUS_OK;
 	removal.release = l->holder->kind != SNAPSHOT_COMMAND;

@@ -20,6 +20,7 @@
 #include "run/notify.h"
 #include "run/outage.h"
 #include "run/replace.h"
+#include "run/supervise/handback.h"
 #include "run/workload/scheduling.h"
 
 /* How often we say that we wait, where no line can be kept up to date. */
@@ -424,6 +425,7 @@ pursue(struct job *job, const struct job_budget *budget, struct failure *f)
 	bool reached = false;
 
 	say_warning(lock);
+	handback_finish(&lock->want, deadline_now() + lock->want.terms.io);
 	if (budget->nonblock || (how->full_attempt && budget->wait_ms != -1))
 		job_ping(job);
 	do {

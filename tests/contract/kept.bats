@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # A process keeps the lock after an interrupted or failed call has returned.
-# shellcheck disable=SC2154,SC2086  # the helpers set variables; $AS and $TERMS are lists of words
+# shellcheck disable=SC2154,SC2086,SC2016  # the helpers set variables; $AS and $TERMS are lists of words
 load contract
 
 linger() {

@@ -301,7 +301,8 @@ class Cell:
             raise Failure(f"the next job ended with {self.next.returncode}")
         overlap = max(map(int, self.read("progress").split())) - int(self.read("next"))
         if is_limit:
-            await_true("the step does not run on", lambda: int(self.read("progress").split()[-1]) > int(self.read("next")))
+            started = int(self.read("next"))
+            await_true("the step does not run on", lambda: int(self.read("progress").split()[-1]) > started)
         elif overlap > 0:
             raise Failure(f"the old job worked {overlap / 1e6:.1f} ms into the next one")
         self.check_bystanders()

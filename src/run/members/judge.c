@@ -164,6 +164,9 @@ read_facts(const struct judge_job *job, struct tree *t, struct tree_process *p,
 		.older =
 		    !p->has_lock && !moment_precedes(job->lineage->began, p),
 		.other_job = is_other_job(job, p, traits),
+		.later = job->released.ticks != 0 && p->parent == job->main &&
+			 moment_precedes(job->released, p),
+		.nested = guardian == NULL && title_of_keeper(p->pid) == p->pid,
 		.own_session = has_own_session(job, p),
 		.nohup = ignores_hangup(job, p, traits),
 		.undisturbed = is_undisturbed(job, p),

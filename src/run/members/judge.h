@@ -20,6 +20,7 @@ struct judge_job {
 	pid_t session;		   /* in which that has started */
 	pid_t group;		   /* the process group of the call */
 	struct moment interrupted; /* last; zeros: never */
+	struct moment released;	   /* the lock, by a script; ditto */
 	uint64_t to_group; /* the signals that have reached the job's group */
 	const struct lineage *lineage;
 	bool finds_key_targets; /* every daemon must be recognized now */

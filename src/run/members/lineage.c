@@ -67,6 +67,15 @@ lineage_tag_if_free(const struct lineage *l, pid_t pid)
 		lineage_tag(l, pid);
 }
 
+uint64_t
+lineage_own_tag(void)
+{
+	struct rlimit limit = { .rlim_cur = RLIM_INFINITY };
+
+	prlimit(0, RLIMIT_LOCKS, NULL, &limit);
+	return limit.rlim_cur != RLIM_INFINITY ? limit.rlim_cur : 0;
+}
+
 void
 lineage_leave(void)
 {

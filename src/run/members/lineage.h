@@ -41,6 +41,8 @@ void lineage_begin(struct lineage *l, const struct tree_process *root);
 void lineage_tag(const struct lineage *l, pid_t pid);
 /* The same, unless PID has the tag of another lock. */
 void lineage_tag_if_free(const struct lineage *l, pid_t pid);
+/* The tag that the calling process has inherited; 0 if there is none. */
+uint64_t lineage_own_tag(void);
 /* Remove the inherited tag from the calling process, which is no job's. */
 void lineage_leave(void);
 /*

@@ -16,10 +16,13 @@ membership_decide(const struct membership_facts *f)
 	if (f->essential)
 		return MEMBERSHIP_ATTACHED;
 	if (is_or_follows(f, MEMBERSHIP_DISMISSED) ||
-	    (detached && f->dismissed) || (f->older && f->other_job))
+	    (detached && f->dismissed) || (f->older && f->other_job) ||
+	    f->later)
 		return MEMBERSHIP_DISMISSED;
 	if (is_or_follows(f, MEMBERSHIP_LEFT) || f->older)
 		return MEMBERSHIP_LEFT;
+	if (f->nested) /* it stands for steps, which must not follow it out */
+		return MEMBERSHIP_DETACHED;
 	/* design.md: an inner timeout */
 	if (f->ending == ENDING_INNER_TIMEOUT && (detached || f->regrouped))
 		return f->regrouped ? MEMBERSHIP_DETACHED : MEMBERSHIP_LEFT;

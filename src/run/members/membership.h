@@ -17,7 +17,7 @@ enum membership {
 	MEMBERSHIP_TIED, /* LEFT, but has the descriptor or a parent in the job
 			  */
 	MEMBERSHIP_LEFT, /* a daemon, or older than the lock */
-	MEMBERSHIP_DISMISSED, /* by "9>&- &", or as a shell's older job */
+	MEMBERSHIP_DISMISSED, /* as by "9>&- &": nothing ties it */
 	MEMBERSHIP_COUNT
 };
 
@@ -30,6 +30,8 @@ struct membership_facts {
 	bool essential; /* it is the main process, or is being stopped */
 	bool older;	/* than the lock, which it has not asked for */
 	bool other_job; /* of an interactive shell that is the main process */
+	bool later;	/* the script has started it after its release */
+	bool nested;	/* it is the lingering keeper of a nested call */
 	bool own_session, nohup;
 	bool dismissed;	  /* "&" has started it without the lock's descriptor */
 	bool undisturbed; /* it became an orphan before any interruption */

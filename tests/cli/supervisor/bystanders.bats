@@ -64,7 +64,7 @@ check_ways() {
 	wait_until is_kept_for service
 	run on_lock status
 	if has_descriptor; then
-		assert_output_line " *to avoid close the descriptor for a service, as with '$(descriptor_number)>&-'"
+		assert_output_line " *to avoid start a service with 'setsid -f', and close the descriptor for it, as with '$(descriptor_number)>&-'"
 	else
 		assert_output_line " *to avoid start a service with 'setsid -f'"
 	fi
@@ -120,6 +120,15 @@ fails() {
 	wait_until is_kept_for a
 	on_lock reset -q
 	assert_survivors c d e
+}
+
+# bats test_tags=long
+@test "the step of a nested job that has failed keeps both locks, and its daemon neither" {
+	start dash '"$NETFLOCK" "$lock.2" -c "setsid -f idle daemon; idle step & read -r _ <go; exit 3" 3>&- 9>&-; exit'
+	started daemon step
+	echo >go
+	assert_kept_for step
+	assert_survivors daemon
 }
 
 # bats test_tags=long

@@ -119,10 +119,13 @@ outlive() {
 	outlive 'exit 0'
 	run on_lock status
 	assert_output_line " *to avoid close the descriptor for a service, as with '9>&-'; deleting the file frees the lock now"
+	local parent=$PID
+	background "$NETFLOCK" "$lock" true # its record replaces that of the reset
+	wait_for_waiters 1
 	run on_lock reset --now
 	assert_output_matches "may keep running: .*$(<service.pid) \(server\)"
-	assert_survivors service step
-	assert_free
+	finish
+	PID=$parent assert_survivors service step
 }
 
 # bats test_tags=long
@@ -143,7 +146,7 @@ outlive() {
 	FORM=descriptor
 	outlive 'exit 1'
 	run on_lock status
-	assert_output_line " *to avoid close the descriptor for a service, as with '9>&-'"
+	assert_output_line " *to avoid start a service with 'setsid -f', and close the descriptor for it, as with '9>&-'"
 	rm file
 	wait_until eval 'on_lock status | grep -q "kept for $(<step.pid) (server)$"'
 	assert_kept_for step

@@ -49,7 +49,8 @@ assert_no_overlap() {
 }
 
 @test "so it does if a reset has killed the script, and the release then fails" {
-	export WAIT="-k $(lasting 500)ms"
+	WAIT="-k $(lasting 500)ms"
+	export WAIT
 	with_trap "$RELEASE" "$STEP"
 	queue_observer
 	netflock reset -q "$lock"
@@ -97,6 +98,30 @@ assert_no_overlap() {
 		echo >go
 		assert_survivors helper
 	done
+}
+
+@test "so can any call of it that needs one of its locks, and no other call ends the delay" {
+	local call
+	export WAIT="--with $lock.2"
+	for call in '-n "$lock.2"' '-n --with "$lock" "$lock.3"' '-w 1 "$lock"'; do
+		rm -f status
+		start bash "$ACQUIRE; idle helper & $RELEASE; \"\$NETFLOCK\" $call true; echo \$? >status"
+		wait_for_line status .
+		assert_equal "$(<status)" 0 "$call: status"
+		assert_survivors helper
+	done
+	with_trap "$RELEASE; \"\$NETFLOCK\" --prefix other \"\$lock\" true" 'setsid idle step'
+	interrupt TERM
+	assert_kept_for step
+	assert_survivors
+}
+
+@test "what the script starts after its release needs no lock" {
+	start bash "$ACQUIRE; idle step & $RELEASE; idle later & read -r _ <go; exit 1"
+	started step later
+	kill "$(<step.pid)"
+	echo >go
+	assert_survivors later
 }
 
 @test "a release is not put off for daemons or older processes, or if it comes from outside the script" {

@@ -72,6 +72,19 @@ end_survivor() {
 	process_gone "$SURVIVOR"
 }
 
+# bats test_tags=long
+@test "reset --now leaves the step of a failed job running, in each mode" {
+	for mode in -x -s '--slots 2'; do
+		background "$NETFLOCK" $mode "$lock" -c 'sleep 600 & echo $!; exit 1'
+		finish
+		SURVIVOR=$(<"$OUT")
+		wait_until is_named
+		netflock reset -q --now "$lock"
+		wait_until no_keeper
+		end_survivor
+	done
+}
+
 @test "the keeper leaves no pipe of the caller open" {
 	mkfifo pipe
 	background cat pipe

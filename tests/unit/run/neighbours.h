@@ -13,7 +13,6 @@
 #include "base/os/signal_names.h"
 #include "base/os/signals.h"
 #include "child.h"
-#include "run/supervise/handback.h"
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
 #include "run/workload/command.h"
@@ -106,7 +105,7 @@ ping_listen(const char *name, int *index)
 	return PINGS;
 }
 bool
-handback_answer(struct loop *l, int listener)
+ping_answer(int listener)
 {
 	called("answer");
 	return !given.pings_fail;

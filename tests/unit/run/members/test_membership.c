@@ -41,6 +41,17 @@ TEST(a_process_that_is_older_than_the_lock_has_left)
 	IS(ATTACHED, .other_job = true);
 }
 
+TEST(so_has_one_that_a_script_starts_after_its_release)
+{
+	IS(DISMISSED, .later = true);
+}
+
+TEST(the_lingering_keeper_of_a_nested_call_never_leaves)
+{
+	IS(DETACHED, .nested = true, .own_session = true, EARLY_ORPHAN);
+	IS(DETACHED, .nested = true, .own_session = true, TIMED_OUT);
+}
+
 TEST(only_a_detached_process_is_dismissed)
 {
 	IS(DISMISSED, .dismissed = true, .own_session = true);

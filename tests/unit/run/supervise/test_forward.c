@@ -385,7 +385,7 @@ answer(struct pollfd fds[static KEEPERS], int timeout, _Atomic unsigned *set)
 			if (fds[i].revents == 0)
 				continue;
 			*set |= 1U << i;
-			close(accept(fds[i].fd, NULL, NULL));
+			ping_answer(fds[i].fd);
 		}
 	}
 }
@@ -441,7 +441,7 @@ TEST(keepers_are_pinged_in_turn_up_to_a_gap)
 	struct ping ping = {
 		.gap = 2, .until = DEADLINE_NEVER, .interrupt_fd = -1
 	};
-	int ends[2];
+	int ends[2], index;
 
 	assert_int_equal(pinged(0x55, ping, true), 0x55);
 	assert_int_equal(pinged(0x13, ping, true), 0x03);
@@ -460,6 +460,8 @@ TEST(keepers_are_pinged_in_turn_up_to_a_gap)
 	close(ends[1]);
 	ping.interrupt_fd = ends[0];
 	assert_int_equal(pinged(0x03, ping, false), 0x01);
+	assert_false(ping_answer(ends[0]));
+	assert_true(ping_answer(ping_listen("a test without a ping", &index)));
 }
 
 TEST(a_signal_is_not_postponed_behind_a_later_one)

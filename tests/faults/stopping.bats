@@ -415,7 +415,7 @@ late_keeper() {
 			struct stat st;
 			int r = (int)syscall(SYS_poll, fds, n, timeout);
 
-			while (n == 7 && fds[2].fd != -1 && !met && stat(getenv("LATE"), &st) == 0) {
+			while (n == 8 && fds[2].fd != -1 && !met && stat(getenv("LATE"), &st) == 0) {
 				usleep(1000);
 				r = (int)syscall(SYS_poll, fds, n, 0);
 				met = fds[2].revents != 0 && fds[3].revents != 0;

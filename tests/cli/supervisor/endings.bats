@@ -80,7 +80,7 @@ check_endings() {
 
 @test "a missing command is recorded while the lock is busy, and a mistyped subcommand is not" {
 	hold "$lock"
-	try "$lock" ./missing
+	try --replace "$lock" ./missing # any other call waits first
 	assert_status 127
 	assert_job 'failure 127 0 1 0'
 	release_holder

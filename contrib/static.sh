@@ -8,7 +8,8 @@ mkdir -p "$1/source/apt/lists/partial" "$1/source/apt/cache/archives/partial" "$
 given=$1 # pkg-config would split an absolute path at its spaces
 to=$(cd "$1" && pwd)
 cd "$to/source"
-options='-Os -ffunction-sections -fdata-sections -fstack-protector-strong'
+# Nothing unwinds the stack of the stripped program.
+options='-Os -ffunction-sections -fdata-sections -fno-asynchronous-unwind-tables -fstack-protector-strong'
 
 say() { echo "static.sh: $*" >&2; }
 

@@ -8,7 +8,7 @@
 #include "cmd/call/cmd.h"
 #include "cmd/hints/probe.h"
 #include "cmd/print/print.h"
-#include "lock/operator.h"
+#include "lock/snapshot.h"
 #include "options/hint.h"
 #include "run/job.h"
 #include "run/supervise/release.h"
@@ -63,32 +63,6 @@ can_ignore_holders(const struct job_spec *spec, const struct snapshot *lock)
 	return has_room || (only_own_runs && spec->waiting.nonblock);
 }
 
-/* As probe_lock(), but without the holders that JOB can ignore. */
-static enum result
-probe_holders(struct job *job, const char *name)
-{
-	const struct session_settings settings = job_settings(job);
-	struct operator server = { .backend = job->server->backend,
-		.no_runs = true };
-	enum result result = probe_lock(job, name);
-	struct snapshot lock;
-	struct failure ignored;
-
-	if (result != RESULT_BUSY || job->spec->lock.schedule == NULL)
-		return result;
-	if (operator_open(&server, &settings, &ignored) == 0) {
-		operator_interrupt(&server, job->signals.fd);
-		if (operator_inspect(&server, name, 0, &lock, &ignored) ==
-		    RESULT_OK) {
-			if (can_ignore_holders(job->spec, &lock))
-				result = RESULT_OK;
-			snapshot_free(&lock);
-		}
-	}
-	operator_close(&server);
-	return result;
-}
-
 /* Whether a holder may be rebuilding the command of JOB. */
 static bool
 may_be_rebuilt(struct job *job, const struct options_typed *typed)
@@ -98,14 +72,16 @@ may_be_rebuilt(struct job *job, const struct options_typed *typed)
 	bool outlasts_outage =
 	    spec->waiting.if_unreachable == UNREACHABLE_WAIT ||
 	    spec->fallback.url != NULL;
+	probe_ignores *ignores =
+	    spec->lock.schedule != NULL ? can_ignore_holders : NULL;
 	enum result result;
 
 	/* Such a call would stop the holder for a command that cannot run. */
 	if (spec->waiting.replace)
 		return false;
-	result = probe_holders(job, locks.name);
+	result = probe_lock(job, locks.name, ignores);
 	for (size_t i = 0; i < locks.with_count && result == RESULT_OK; i++)
-		result = probe_holders(job, locks.with[i]);
+		result = probe_lock(job, locks.with[i], ignores);
 	if (result == RESULT_FAILED)
 		return outlasts_outage && !is_mistyped(typed);
 	return result == RESULT_BUSY;

@@ -102,7 +102,7 @@ guess_refuses(
 	    !is_other_lock(job, typed->argv[0]))
 		return false;
 	if (!is_typed_by_hand(job->spec) &&
-	    probe_lock(job, typed->argv[0]) != RESULT_BUSY)
+	    probe_lock(job, typed->argv[0], NULL) != RESULT_BUSY)
 		return false;
 	explain(f, job, typed);
 	/* Like other usage errors, this is printed even with -q. */

@@ -87,7 +87,7 @@ inspect(const struct probe *p, struct snapshot *lock)
 }
 
 enum result
-probe_lock(struct job *job, const char *name)
+probe_lock(struct job *job, const char *name, probe_ignores *ignores)
 {
 	struct job_budget *budget = &job->budget;
 	const struct probe p = { .spec = job->spec,
@@ -98,7 +98,8 @@ probe_lock(struct job *job, const char *name)
 	struct snapshot lock;
 
 	if (inspect(&p, &lock) == RESULT_OK) {
-		bool busy = is_held_by_others(&p, &lock);
+		bool busy = is_held_by_others(&p, &lock) &&
+			    (ignores == NULL || !ignores(job->spec, &lock));
 
 		snapshot_free(&lock);
 		return busy ? RESULT_BUSY : RESULT_OK;

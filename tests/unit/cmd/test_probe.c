@@ -214,7 +214,7 @@ describe_lock(struct text *out)
 	enum result result;
 
 	open_job();
-	result = probe_lock(&job, spec.lock.argv[0]);
+	result = probe_lock(&job, spec.lock.argv[0], NULL);
 	text_put(out, result == RESULT_BUSY ? "busy"
 		      : result == RESULT_OK ? "free"
 					    : "failed");
@@ -253,7 +253,7 @@ static void
 describe_budget(struct text *out)
 {
 	open_job();
-	(void)probe_lock(&job, spec.lock.name);
+	(void)probe_lock(&job, spec.lock.name, NULL);
 	describe_limits(out);
 	ADD_WORD(out, "left=%lld,%lld", (long long)job.budget.connect_ms,
 	    (long long)job.budget.wait_ms);
@@ -288,7 +288,7 @@ TEST(a_quick_failure_costs_only_its_own_time_and_a_signal_can_end_a_probe)
 	PARSE(.line = "--connect-timeout=1h down c");
 	open_job();
 	job.signals.fd = STDERR_FILENO;
-	assert_int_equal(probe_lock(&job, "down"), RESULT_FAILED);
+	assert_int_equal(probe_lock(&job, "down", NULL), RESULT_FAILED);
 	assert_int_in_range(job.budget.connect_ms,
 	    HOUR_MS - (deadline_now() - began) / MS, HOUR_MS);
 	assert_int_equal(asking.interrupt_fd, STDERR_FILENO);

@@ -37,7 +37,7 @@ rules() {
 	echo 'options/.* ; getenv|secure_getenv ; the environment'
 	echo 'redis/tls/tls_dynamic ; dlopen|dlsym ; libraries that are loaded'
 	echo 'redis/tls/tls_linked ; SSL_.*|BIO_.*|X509_.*|EVP_.*|ERR_.*|OPENSSL_.* ; OpenSSL, but by a table of pointers'
-	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping|run/supervise/handback|run/descriptor/witness|run/workload/exits ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
+	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping|run/descriptor/witness|run/workload/exits ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
 	echo 'run/supervise/loop|redis/session/transport ; shutdown ; the end of a link'
 	echo 'base/os/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
 	echo 'run/notify|run/supervise/renewal|run/supervise/printer|run/supervise/backstop|run/descriptor/holders|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'

@@ -129,16 +129,14 @@ receive(const struct loop *l, int fd, struct message *m)
 	int64_t until =
 	    deadline_min(deadline_now() + MESSAGE_TIME, l->actions.signal_at);
 	struct pollfd fds[2] = { { fd, POLLIN, 0 } };
-	struct ucred peer = { .pid = 0 };
-	socklen_t len = sizeof(peer);
+	pid_t caller = ping_peer(fd).pid;
 
-	getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len);
-	if (!lineage_is_related(&l->job.work->lineage, peer.pid))
+	if (!lineage_is_related(&l->job.work->lineage, caller))
 		return 0;
 	deadline_poll(fds, 1, -1, until);
 	if (recv(fd, m, sizeof(*m), MSG_DONTWAIT) != sizeof(*m))
 		return 0;
-	return is_about(m, l->job.lock) ? peer.pid : 0;
+	return is_about(m, l->job.lock) ? caller : 0;
 }
 
 /* The first event puts the release off, and a second one makes it due. */
@@ -160,17 +158,20 @@ handback_answer(struct loop *l, int listener)
 	if (fd == -1)
 		return errno == EAGAIN || errno == EINTR;
 	caller = receive(l, fd, &m);
-	if (caller != 0 && m.request == FINISH &&
-	    plan_is_handed_back(&l->plan)) {
+	if (caller == 0) {
+		close(fd);
+		return true;
+	}
+	if (m.request == FINISH && plan_is_handed_back(&l->plan)) {
 		feed(l);
 		return true; /* our exit after the release is the answer */
 	}
-	if (caller != 0 && m.request == RELEASE && l->plan.release_at == 0 &&
+	if (m.request == RELEASE && l->plan.release_at == 0 &&
 	    has_step(l->job.work, caller)) {
 		l->job.work->released = moment_now();
 		feed(l);
 	}
-	if (caller != 0 && l->plan.release_at != 0)
+	if (l->plan.release_at != 0)
 		send(fd, "", 1, MSG_NOSIGNAL);
 	close(fd);
 	return true;

@@ -7,7 +7,6 @@
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -72,17 +71,24 @@ ping_answer(int listener)
 	return true;
 }
 
+struct ucred
+ping_peer(int fd)
+{
+	struct ucred peer = { .pid = 0, .uid = (uid_t)-1 };
+	socklen_t len = sizeof(peer);
+
+	getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len);
+	return peer;
+}
+
 /* Any user can listen at such an address. */
 static bool
 has_replied(int fd)
 {
-	struct ucred peer = { .uid = (uid_t)-1 };
-	socklen_t len = sizeof(peer);
+	uid_t user = ping_peer(fd).uid;
 	char byte;
 
-	getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len);
-	return (peer.uid == geteuid() || peer.uid == 0) &&
-	       recv(fd, &byte, 1, 0) == 1;
+	return (user == geteuid() || user == 0) && recv(fd, &byte, 1, 0) == 1;
 }
 
 bool

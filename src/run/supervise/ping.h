@@ -14,6 +14,7 @@
 
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/socket.h>
 
 /*
  * Returns a socket that is readable while a ping is pending, and sets *INDEX;
@@ -22,6 +23,8 @@
 int ping_listen(const char *name, int *index);
 /* Answer the oldest ping.  Returns false if LISTENER must be closed instead. */
 bool ping_answer(int listener);
+/* The process at the other end of the connection FD; pid 0 if unknown. */
+struct ucred ping_peer(int fd);
 
 struct ping {
 	const char *name;

@@ -78,7 +78,8 @@ assert_step() {
 		'kill $(cat pid); netflock $lock true; echo $result'
 	assert_results '0 0' '0 75'
 	assert_in_table '-v'
-	assert_matches "$(old netflock -v "$lock" -c 'sleep 0.5 & exit 1' 2>&1)" 'left processes behind'
+	assert_matches "$(old netflock -v "$lock" -c 'sleep 600 >log 2>&1 & echo $! >pid; exit 1' 2>&1)" 'left processes behind'
+	kill "$(<pid)"
 	assert_step 's/sleep 600/setsid &/' '0 0'
 }
 

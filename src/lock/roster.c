@@ -21,9 +21,8 @@ roster_host_name(const struct roster_host *host)
 	return blank != NULL ? blank + 1 : host->id;
 }
 
-/* The hash of the local zone, or 0 if no schedule uses it. */
-static unsigned long
-zone_of(const struct roster_host *host)
+unsigned long
+roster_zone_hash(const struct roster_host *host)
 {
 	const char *dot = strchr(host->version, '.');
 
@@ -33,7 +32,11 @@ zone_of(const struct roster_host *host)
 bool
 roster_zones_differ(const struct roster_host *a, const struct roster_host *b)
 {
-	return zone_of(a) != 0 && zone_of(b) != 0 && zone_of(a) != zone_of(b);
+	unsigned long one = roster_zone_hash(a), other = roster_zone_hash(b);
+	bool are_equivalent = a->zone_fingerprint != 0 &&
+			      a->zone_fingerprint == b->zone_fingerprint;
+
+	return one != 0 && other != 0 && one != other && !are_equivalent;
 }
 
 /* The first part of a version covers all but the zone. */

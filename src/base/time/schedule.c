@@ -256,6 +256,49 @@ has(const struct expression *e, int field, int64_t value)
 	return (e->sets[field] >> value & 1) != 0;
 }
 
+/* The smallest step after which a FIELD of E repeats; 1 if it is full. */
+static int
+field_period(const struct expression *e, int field)
+{
+	int first = fields[field].first;
+	int size = field == WEEKDAYS ? 7 : fields[field].last - first + 1;
+	uint64_t set = e->sets[field] >> first, all = (UINT64_C(1) << size) - 1;
+	int step = 1;
+
+	while (((set >> step | set << (size - step)) & all) != set)
+		step++;
+	return step;
+}
+
+static int
+expression_period(const struct expression *e)
+{
+	int full_day_fields =
+	    (field_period(e, DAYS) == 1) + (field_period(e, WEEKDAYS) == 1);
+	bool is_daily = field_period(e, MONTHS) == 1 &&
+			full_day_fields >= (e->either_day ? 1 : 2);
+	int hours = field_period(e, HOURS);
+
+	if (!is_daily)
+		return 0;
+	return hours == 1 ? 60 * field_period(e, MINUTES) : 3600 * hours;
+}
+
+int
+schedule_period(struct span text, int other)
+{
+	struct expression e;
+
+	while (other != 0 && next_expression(&e, &text)) {
+		int common = expression_period(&e), own = common;
+
+		while (common % other != 0)
+			common += own;
+		other = common;
+	}
+	return other;
+}
+
 static bool
 has_date(const struct expression *e, const struct tm *tm)
 {

@@ -36,6 +36,11 @@ bool schedule_same_fields(const struct schedule *a, const struct schedule *b);
 /* A hash of those fields, for the valid TEXT of a schedule.  Servers store it.
  */
 uint64_t schedule_hash(struct span text);
+/*
+ * The seconds after which the due times of TEXT repeat, and also those of a
+ * schedule with the period OTHER; 0 if that takes more than a day.
+ */
+int schedule_period(struct span text, int other);
 /* Whether the calendar has a day for its first expression, in any zone. */
 bool schedule_has_days(const struct schedule *s);
 

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/text/span.h"
+#include "base/text/text.h"
 
 #define SYSTEM_ZONE "/etc/localtime"
 
@@ -159,4 +160,36 @@ void
 zone_leave(char **environment)
 {
 	environ = environment;
+}
+
+uint64_t
+zone_fingerprint(const char *name, const char *rule, int period, int64_t now_ms)
+{
+	uint64_t hash = TEXT_HASH;
+	char **environment;
+	struct zone z;
+
+	if (zone_find_remote(&z, name, rule) == -1)
+		return text_hash(hash, rule, strlen(rule));
+	environment = zone_enter(&z);
+	for (int64_t day = 0; day <= 366; day++) {
+		int64_t offset = zone_offset(now_ms / 1000 + day * 86400);
+
+		if (period > 0)
+			offset = (offset % period + period) % period;
+		hash = text_hash(hash, (const char *)&offset, sizeof(offset));
+	}
+	zone_leave(environment);
+	return hash;
+}
+
+/* A container that mounts /etc/localtime replaces the file of Etc/UTC. */
+char *
+zone_label(char dst[static ZONE_LABEL], const char *name, const char *rule,
+    const char *other_name)
+{
+	bool needs_rule = *rule != '\0' && strcmp(name, other_name) == 0;
+
+	snprintf(dst, ZONE_LABEL, needs_rule ? "%s = %s" : "%s", name, rule);
+	return dst;
 }

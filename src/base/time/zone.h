@@ -37,4 +37,16 @@ char **zone_enter(const struct zone *z);
 int64_t zone_offset(int64_t time);
 void zone_leave(char **environment);
 
+/*
+ * A hash of the offsets of a host's zone during the year after NOW_MS, modulo
+ * the PERIOD of a schedule (schedule_period()).  Zones with the same hash give
+ * that schedule the same due times.
+ */
+uint64_t zone_fingerprint(
+    const char *name, const char *rule, int period, int64_t now_ms);
+/* NAME for a message, with its RULE if that alone tells it from OTHER_NAME. */
+#define ZONE_LABEL (2 * ZONE_TEXT + 4)
+char *zone_label(char dst[static ZONE_LABEL], const char *name,
+    const char *rule, const char *other_name);
+
 #endif

@@ -42,14 +42,15 @@ void
 claim_format(char dst[static CLAIM_ARGUMENT], const struct claim_call *call)
 {
 	const struct schedule *s = call->schedule;
-	char expected[24] = "";
+	char bounds[48] = "";
 	size_t len;
 
-	if (call->expected_ms > 0)
-		snprintf(
-		    expected, sizeof(expected), "/%" PRId64, call->expected_ms);
+	if (s != NULL)
+		snprintf(bounds, sizeof(bounds), "/%" PRId64 "/%" PRId64,
+		    call->expected_ms,
+		    (schedule_latest(s, call->due_ms - 1) + call->due_ms) / 2);
 	len = (size_t)snprintf(dst, CLAIM_ARGUMENT, "%" PRId64 "%s %d ",
-	    call->due_ms, expected, call->attempts);
+	    call->due_ms, bounds, call->attempts);
 	if (s != NULL)
 		len += (size_t)snprintf(dst + len, CLAIM_ARGUMENT - len,
 		    "%" PRId64 " %s %s %.*s", call->grace_ms, s->zone.rule,
@@ -125,7 +126,12 @@ claim_refusal(
 		failure_set(f, STATUS_BUSY,
 		    "an attempt for the due time %s is running",
 		    schedule_time(other, last));
-	else if (last != want->due_ms)
+	else if (last < want->due_ms)
+		failure_set(f, STATUS_BUSY,
+		    "it was due at %s, but a host in another time zone has "
+		    "claimed it for %s",
+		    due, schedule_time(other, last));
+	else if (last > want->due_ms)
 		failure_set(f, STATUS_BUSY,
 		    "it was due at %s, but the later due time %s is claimed",
 		    due, schedule_time(other, last));
@@ -139,14 +145,6 @@ claim_refusal(
 		    " of %d failed with status %.3s",
 		    due, count, want->attempts, status);
 	return RESULT_NEEDLESS;
-}
-
-static void
-take_word(char dst[static ZONE_TEXT], struct snapshot_text *left)
-{
-	struct snapshot_text word = record_until(left, ' ');
-
-	snprintf(dst, ZONE_TEXT, "%.*s", (int)word.len, word.data);
 }
 
 /* "HOST", or "HOST since TIME/ATTEMPTS". */
@@ -174,11 +172,24 @@ parse_definition(struct definition *d, struct snapshot_text text)
 	d->result.at = record_time(&text);
 	d->result.status = record_number(&text);
 	d->grace_ms = record_number(&line);
-	take_word(d->rule, &line);
-	take_word(d->zone, &line);
+	record_take(d->rule, sizeof(d->rule), &line, ' ');
+	record_take(d->zone, sizeof(d->zone), &line, ' ');
 	return d->grace_ms >= 0 &&
 	       schedule_parse(&d->schedule,
 		   (struct span){ line.data, line.len }, NULL) == 0;
+}
+
+static bool
+has_same_due_times(const struct lock_request *want, const struct definition *d)
+{
+	const struct zone *z = &want->schedule->zone;
+	int period = schedule_period(d->schedule.text, 1);
+
+	return schedule_same_fields(want->schedule, &d->schedule) &&
+	       (strcmp(z->rule, d->rule) == 0 ||
+		   zone_fingerprint(z->name, z->rule, period, want->due_ms) ==
+		       zone_fingerprint(
+			   d->zone, d->rule, period, want->due_ms));
 }
 
 static void
@@ -186,17 +197,25 @@ compare_definition(const struct lock_request *want,
     struct snapshot_text definition, struct failure *warning)
 {
 	const struct schedule *s = want->schedule;
+	char own[ZONE_LABEL], other[ZONE_LABEL];
 	struct definition d;
 
-	if (!parse_definition(&d, definition) ||
-	    (schedule_same_fields(s, &d.schedule) &&
-		strcmp(s->zone.rule, d.rule) == 0))
+	if (!parse_definition(&d, definition) || has_same_due_times(want, &d))
 		return;
-	failure_set(warning, STATUS_CONFIG,
-	    "the schedule is now '%.*s' (%s), but host %.*s has used '%.*s' "
-	    "(%s); while hosts disagree, the job runs at the times of both",
-	    SPAN_ARGS(s->text), s->zone.name, SPAN_ARGS(d.host),
-	    SPAN_ARGS(d.schedule.text), d.zone);
+	zone_label(own, s->zone.name, s->zone.rule, d.zone);
+	zone_label(other, d.zone, d.rule, s->zone.name);
+	if (schedule_same_fields(s, &d.schedule))
+		failure_set(warning, STATUS_CONFIG,
+		    "the time zone is %s here, but host %.*s has used %s; give "
+		    "all hosts one zone, or begin the schedule with CRON_TZ",
+		    own, SPAN_ARGS(d.host), other);
+	else
+		failure_set(warning, STATUS_CONFIG,
+		    "the schedule is now '%.*s' (%s), but host %.*s has used "
+		    "'%.*s' (%s); while hosts disagree, the job runs at the "
+		    "times of both",
+		    SPAN_ARGS(s->text), s->zone.name, SPAN_ARGS(d.host),
+		    SPAN_ARGS(d.schedule.text), d.zone);
 }
 
 /* A line that has only gained or lost a program is still the same job. */

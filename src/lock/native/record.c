@@ -30,6 +30,14 @@ record_until(struct snapshot_text *left, char end)
 	return taken;
 }
 
+void
+record_take(char *dst, size_t size, struct snapshot_text *left, char end)
+{
+	struct snapshot_text field = record_until(left, end);
+
+	snprintf(dst, size, "%.*s", (int)field.len, field.data);
+}
+
 int64_t
 record_number(struct snapshot_text *left)
 {

@@ -61,6 +61,8 @@ struct snapshot_text record_at(const struct reply *r, size_t i);
 /* Take the field before END, or a number before a space, off LEFT. */
 struct snapshot_text record_until(struct snapshot_text *left, char end);
 int64_t record_number(struct snapshot_text *left);
+/* As record_until(), into a string of at most SIZE bytes. */
+void record_take(char *dst, size_t size, struct snapshot_text *left, char end);
 /* The same for a time that a script wrote (rules.md: a time with a fraction). */
 int64_t record_time(struct snapshot_text *left);
 

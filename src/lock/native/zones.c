@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 #include "lock/native/zones.h"
 
-#include "base/text/span.h"
+#include <string.h>
+
+#include "base/time/schedule.h"
 #include "lock/native/record.h"
 
 struct entry {
-	struct span rule;
-	struct snapshot_text name, host;
+	char rule[ZONE_TEXT], name[ZONE_TEXT];
+	struct snapshot_text host;
 };
 
 /* Take "UNTIL RULE ZONE HOST" off LEFT.  Returns whether it still counts. */
@@ -15,34 +17,49 @@ take_entry(struct entry *e, struct snapshot_text *left, int64_t now_ms)
 {
 	struct snapshot_text line = record_until(left, '\n');
 	int64_t until = record_number(&line);
-	struct snapshot_text rule = record_until(&line, ' ');
 
-	e->rule = (struct span){ rule.data, rule.len };
-	e->name = record_until(&line, ' ');
+	record_take(e->rule, sizeof(e->rule), &line, ' ');
+	record_take(e->name, sizeof(e->name), &line, ' ');
 	e->host = line;
-	return until > now_ms && e->name.len > 0;
+	return until > now_ms && e->name[0] != '\0';
 }
 
 static struct snapshot_zone
-copy_zone(struct snapshot *in, const struct entry *e)
+describe(struct snapshot *in, const struct entry *e, const struct entry *other)
 {
-	return (struct snapshot_zone){ .host = snapshot_copy(
-					   in, e->host.data, e->host.len),
-		.name = snapshot_copy(in, e->name.data, e->name.len) };
+	char label[ZONE_LABEL];
+
+	zone_label(label, e->name, e->rule, other->name);
+	return (struct snapshot_zone){
+		.host = snapshot_copy(in, e->host.data, e->host.len),
+		.name = snapshot_string(in, label),
+	};
 }
 
 void
 zones_apply(struct snapshot *in, struct snapshot_text text)
 {
+	struct snapshot_text times = in->schedule.text;
 	struct entry first, other;
+	char equivalent[ZONE_TEXT] = "";
+	uint64_t fingerprint;
+	int period;
 
 	if (!take_entry(&first, &text, in->now_ms))
 		return;
+	period = schedule_period((struct span){ times.data, times.len }, 1);
+	fingerprint =
+	    zone_fingerprint(first.name, first.rule, period, in->now_ms);
 	while (take_entry(&other, &text, in->now_ms)) {
-		if (!span_equal(other.rule, first.rule)) {
-			in->schedule.zones[0] = copy_zone(in, &first);
-			in->schedule.zones[1] = copy_zone(in, &other);
+		if (strcmp(other.rule, first.rule) == 0 ||
+		    strcmp(other.rule, equivalent) == 0)
+			continue;
+		if (zone_fingerprint(other.name, other.rule, period,
+			in->now_ms) != fingerprint) {
+			in->schedule.zones[0] = describe(in, &first, &other);
+			in->schedule.zones[1] = describe(in, &other, &first);
 			return;
 		}
+		memcpy(equivalent, other.rule, sizeof(equivalent));
 	}
 }

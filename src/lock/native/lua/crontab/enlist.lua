@@ -32,12 +32,17 @@ local function define(call)
   local rules = require('schedule/rules')
   local new, old = rules.decode(call.definition.rule), rules.decode(job.definition.rule)
   local replaces = action == 'replace' or action == 'amend' and new.expressions >= old.expressions
-  if not restarts and not replaces then return since end
+  -- A takeover by a host in another zone is no edit (rules.md: one time zone).
+  local takes_over = call.other_zone and job.caller and job.caller.host ~= call.host
+  local may_cover_next = takes_over and job.last.due > call.due
+  if not restarts and (not replaces or may_cover_next) then return since end
   local revives_failure = call.attempts > attempts and calls.used_attempts(call) >= attempts
-  if restarts or new.times ~= old.times then
+  if restarts or new.times ~= old.times and not takes_over then
     since = this_minute()
     if job.last.count == 0 then job.last = nil end
     schedules.begin_if_needed(job, since)
+  elseif takes_over and call.is_covered and job.last.due < call.due then
+    since = call.due + 1
   elseif revives_failure and now > job.last.due + new.grace then
     since = math.max(since, job.last.due + 1)
   end

@@ -2,7 +2,10 @@
 -- A call is the argument SCHEDULE of a request (protocol.md, "The schedule"):
 --
 --   due, attempts   the due time, and how many attempts it may have
---   expected_by     when the host should have called for the next due time, or nil
+--   expected_by     when the host should have called for the next due time; a crontab's pass has none
+--   halfway         the middle between the due time and the one before it, or nil
+--   other_zone      the stored definition has the same cron expressions in another time zone
+--   is_covered      and the last claim is nearest to this due time, or to a later one
 --   rerun           one more attempt is wanted, even if the due time is claimed
 --   definition      as in schedules.lua; the stored one if the call keeps that
 --   sent            the definition in the argument
@@ -16,20 +19,31 @@ local STOPPED = '/stopped'
 
 -- The call in TEXT, without its job; nil if it is invalid.
 local function decode(text)
-  local due, expected_by, attempts, rule, newline, host, rest =
-    text:match('^(%d+)/?(%d*) (%d+) ([^\n]*)(\n?)([^\n]*)(.*)$')
+  local due, expected_by, halfway, attempts, rule, newline, host, rest =
+    text:match('^(%d+)/?(%d*)/?(%d*) (%d+) ([^\n]*)(\n?)([^\n]*)(.*)$')
   if not due or #text > 2048 then return nil end
   local definition = {rule = rule, host = newline ~= '' and host}
-  return {due = due + 0, expected_by = tonumber(expected_by), attempts = attempts + 0, rerun = attempts == '0',
-    definition = definition, sent = definition, host = host, programs = rest ~= '' and rest:sub(2)}
+  return {due = due + 0, expected_by = expected_by ~= '0' and tonumber(expected_by), halfway = tonumber(halfway),
+    attempts = attempts + 0, rerun = attempts == '0', definition = definition, sent = definition, host = host,
+    programs = rest ~= '' and rest:sub(2)}
 end
 
--- Whether another host has defined JOB, with another time zone than CALL.
-local function changes_zone(call, job)
-  local stored = job.definition
-  if stored.rule == '' or stored.rule == call.definition.rule or stored.host == call.host then return false end
-  local rules = require('schedule/rules')
-  return rules.decode(stored.rule).zone ~= rules.decode(call.definition.rule).zone
+-- Apply the rule for a CALL whose definition is not the stored one (rules.md: one time zone).
+local function compare_zones(call)
+  local job, rules = call.job, require('schedule/rules')
+  local own, stored = rules.decode(call.definition.rule), rules.decode(job.definition.rule)
+  if own.zone == stored.zone then return end
+  if call.rerun then
+    -- It may come from any machine.
+    if job.definition.host ~= call.host then call.definition = job.definition end
+    return
+  end
+  call.other_zone = own.schedule == stored.schedule
+  call.is_covered = call.other_zone and call.halfway and job.last.count > 0 and job.last.due >= call.halfway
+  -- The definition keeps the zone of the last claim.  For a crontab, enlist.lua decides that.
+  if call.is_covered and call.expected_by then
+    call.definition, call.due = job.definition, math.min(call.due, job.last.due)
+  end
 end
 
 -- The call, or nil and the reply that refuses the request.
@@ -38,13 +52,13 @@ local function read(text)
   if not call then return nil, redis.error_reply('NETFLOCK bad request') end
   local job = schedules.read(KEYS[1])
   if not job then return nil, require('storage/parts').refuse(KEYS[1] .. require('storage/jobs').SCHEDULE) end
+  call.job = job
   if not job.last then job.definition = call.definition end
-  -- A rerun may come from any machine (rules.md: one time zone).
-  if call.definition.rule == '' or call.rerun and changes_zone(call, job) then call.definition = job.definition end
+  if call.definition.rule == '' then call.definition = job.definition end
   schedules.begin_if_needed(job, call.due)
+  if job.definition.rule ~= '' and job.definition.rule ~= call.definition.rule then compare_zones(call) end
   -- An older claim in place of the last one would let that due time start again.
   if call.rerun and job.last.count > 0 then call.due = math.max(call.due, job.last.due) end
-  call.job = job
   return call
 end
 

@@ -37,7 +37,7 @@ local function own_programs(call)
 end
 
 -- Store the definition of CALL, and its claim if REPLY grants REQUEST.  Adds what the client compares
--- to REPLY: the programs of the earlier claim, and the definition that was replaced.
+-- to REPLY: the programs of the earlier claim, and the stored definition if it differs.
 local function acquired(call, request, reply)
   local job, word = call.job, reply[1]
   if reply.err or word == 'foreign' or word == 'ahead' then return end
@@ -45,14 +45,15 @@ local function acquired(call, request, reply)
   local claims = word == 'held' and call.verdict and call.verdict.unclaimed
   if claims then calls.claim(call, request.id, reply[2]) end
   local redefines = job.definition.rule ~= call.definition.rule
+  local differs = redefines or call.other_zone
   if call.expected_by then
     local zones = redis.pcall('GET', job.key .. jobs.ZONES)
-    if zones or redefines then require('schedule/zones')(call, type(zones) == 'string' and zones or '') end
+    if zones or differs then require('schedule/zones')(call, type(zones) == 'string' and zones or '') end
     -- The definition names a host that still calls (rules.md: one time zone).
-    if claims and not redefines and not call.rerun then job.definition.host = call.host end
+    if claims and not differs and not call.rerun then job.definition.host = call.host end
   end
   if call.programs then reply[#reply + 1] = own_programs(call) or '' end
-  reply[#reply + 1] = redefines and schedules.encode_definition(job.definition) or ''
+  reply[#reply + 1] = differs and schedules.encode_definition(job.definition) or ''
   if redefines then
     job.definition = call.definition
     -- A failed start belongs to its definition, but a sharer's result to the job.

@@ -45,11 +45,9 @@ return function(call, text)
   if not own or own.till <= now then return end
   local entries = decode(text, own.rule)
   if call.rerun and not entries[own.host] then return end
-  -- Nothing is stored while the hosts agree, and a host with 1.6.0 stores only its definition.
+  -- Nothing is stored while the hosts agree, so at first only the definition names the other host.
   if previous and previous.rule ~= own.rule and not call.rerun then
-    local known = entries[previous.host]
-    previous.till = math.max(previous.till, known and known.till or 0)
-    entries[previous.host] = previous
+    entries[previous.host] = entries[previous.host] or previous
   end
   entries[own.host] = own
   write(call.job.key .. jobs.ZONES, entries)

@@ -61,6 +61,8 @@ usual_limit(const struct pursuit *p)
 {
 	int64_t first = resolved_at(p) + p->patience->connect_ns;
 
+	if (p->patience->nonblock && p->queued)
+		return p->patience->late_until;
 	if ((p->patience->nonblock && !p->patience->persistent) ||
 	    (p->patience->full_attempt && !p->queued))
 		return first;
@@ -91,6 +93,13 @@ request_deadline(const struct pursuit *p)
 	return deadline_min(deadline_now() + time, limit(p));
 }
 
+/* Whether any holder ends the call.  The server then counts the skip. */
+static bool
+tries_once(const struct pursuit *p)
+{
+	return p->patience->nonblock && p->patience->late_until == 0;
+}
+
 static const char *
 skip_reason(const struct pursuit *p, enum lock_operation operation)
 {
@@ -98,8 +107,7 @@ skip_reason(const struct pursuit *p, enum lock_operation operation)
 		return NULL;
 	if (operation != LOCK_TRY)
 		return p->skip;
-	return p->patience->nonblock ? "busy"
-	    : p->patience->alone     ? "waiters" : NULL;
+	return tries_once(p) ? "busy" : p->patience->alone ? "waiters" : NULL;
 }
 
 /* One operation.  F gets its failure, if it has one. */
@@ -147,8 +155,10 @@ static enum result
 out_of_time(struct pursuit *p)
 {
 	bool busy = p->answered && !p->unanswered;
+	bool min_hold = p->out->holder.state == SNAPSHOT_COOLING;
 
-	p->skip = busy ? "timeout" : NULL;
+	p->skip = !busy ? NULL : !p->patience->nonblock ? "timeout"
+	    : min_hold ? "min-hold" : "busy";
 	leave(p, LEAVE_TIME);
 	/* If it has failed, F still holds the last reason. */
 	return busy ? RESULT_BUSY : RESULT_FAILED;
@@ -387,12 +397,13 @@ answer(struct pursuit *p, enum result result)
 	case RESULT_GRANTED:
 		return confirm(p);
 	case RESULT_BUSY:
-		if (p->patience->nonblock)
+		if (tries_once(p))
 			return RESULT_BUSY;
 		if (p->patience->alone && p->out->holder.ahead > 0)
 			return RESULT_CROWDED;
 		p->queued = true;
-		if (deadline_now() >= limit(p))
+		if (deadline_now() >= limit(p) ||
+		    (p->patience->nonblock && p->out->holder.same_job))
 			return out_of_time(p);
 		return p->patience->busy != NULL ? busy(p) : RESULT_RETRY;
 	case RESULT_WAITING:

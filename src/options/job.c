@@ -160,6 +160,8 @@ options_job_of_command(const struct options *o)
 		apply_schedule(&spec, o);
 		spec.waiting.retry_ms = retry_ms_of(&spec, o);
 		spec.policy.reports_late = spec.waiting.retry_ms > 0;
+		if (!spec.waiting.expects_busy && !spec.lock.rerun)
+			spec.waiting.late_ms = options_number(o, OPTION_GRACE);
 	}
 	return spec;
 }

@@ -12,6 +12,7 @@
 #include "base/os/ancestry.h"
 #include "base/os/signals.h"
 #include "base/time/duration.h"
+#include "base/time/schedule.h"
 #include "base/message.h"
 #include "lock/advice.h"
 #include "lock/backend.h"
@@ -356,6 +357,20 @@ connect_time(const struct job *job, const struct job_budget *budget)
 	    ? deadline_min(budget->connect_ms, share_ms) : budget->connect_ms);
 }
 
+/* rules.md: a late start */
+static int64_t
+late_until(const struct job *job)
+{
+	const struct lock_request *want = &job->spec->lock;
+	int64_t late_ms = job->spec->waiting.late_ms;
+
+	if (late_ms == 0)
+		return 0;
+	return deadline_now() + DEADLINE_MS * deadline_min(late_ms,
+	    schedule_next(want->schedule, want->due_ms) -
+		deadline_wall_us() / 1000);
+}
+
 static void
 say_warning(const struct lock *lock)
 {
@@ -408,6 +423,7 @@ pursue(struct job *job, const struct job_budget *budget, struct failure *f)
 	int64_t until = deadline_after_ms(budget->wait_ms);
 	struct lock_patience patience = {
 		.nonblock = budget->nonblock,
+		.late_until = late_until(job),
 		.full_attempt = how->full_attempt,
 		.alone = how->alone,
 		.persistent = how->if_unreachable == UNREACHABLE_WAIT,

@@ -20,9 +20,8 @@ is_blocked_by_own_run(const struct report *r)
 {
 	const struct lock_holder *holder = &r->job->outcome.holder;
 
-	return strcmp(r->outcome, "busy") == 0 && holder->scheduled &&
-	       holder->state != SNAPSHOT_COOLING &&
-	       strcmp(holder->name, r->name) == 0;
+	return strcmp(r->outcome, "busy") == 0 && holder->same_job &&
+	       holder->state != SNAPSHOT_COOLING;
 }
 
 static void

@@ -479,7 +479,7 @@ TEST(a_job_becomes_a_scheduled_run)
 	"skips them silently)\n"
 
 static const struct overrun {
-	const char *title, *comment, *outcome, *holder, *message;
+	const char *title, *comment, *outcome, *message;
 	bool unscheduled, cooling, can_be_made_up;
 } overruns[] = {
 	{ .title = "its own run", .message = OVERRUN ADVICE },
@@ -489,8 +489,7 @@ static const struct overrun {
 	{ .title = "-n", .comment = "-n a" },
 	{ .title = "-w", .comment = "-w 1m a" },
 	{ .title = "a claimed due time", .outcome = "skipped" },
-	{ .title = "a further lock", .holder = "db" },
-	{ .title = "a call without a schedule", .unscheduled = true },
+	{ .title = "another command", .unscheduled = true },
 	{ .title = "--min-hold", .cooling = true },
 	{ .title = "a later pass", .can_be_made_up = true },
 };
@@ -512,8 +511,7 @@ TEST(only_a_due_time_that_is_lost_to_the_previous_run_is_reported)
 		s.last_chance = !row->can_be_made_up;
 		job.spec = &s.job->settings->spec;
 		job.outcome.holder = (struct lock_holder){
-			.name = row->holder != NULL ? row->holder : "shop/a",
-			.scheduled = !row->unscheduled,
+			.same_job = !row->unscheduled,
 			.state = row->cooling ? SNAPSHOT_COOLING : SNAPSHOT_HELD
 		};
 		overrun_report(&s, &r);

@@ -455,7 +455,7 @@ print_holder(const struct lock_holder *h)
 	if (h->known)
 		print(" %s %s,%s,%s,%s,%s,%s", h->token, o->user, o->host,
 		    o->pid, o->command, o->reason, h->survivors);
-	print_flag(h->scheduled, "scheduled");
+	print_flag(h->same_job, "same_job");
 	assert_int_equal(h->learned, clock_now);
 }
 
@@ -467,7 +467,7 @@ TEST(a_refusal_describes_the_holder)
 		{ "[busy 3 K 2 '2 h 1000999 6000 0 - i 9 0 0 0 0 1 t|c|u|h|"
 		  "1234567890123456|c|r|w8|d0|' 4 5000]",
 		    "BUSY b held 4000+1000 ahead=3 also=4 t "
-		    "u,h,123456789012345,c,r,8 scheduled" },
+		    "u,h,123456789012345,c,r,8" },
 		{ BUSY("'2 e 5001000 9 7000 - i 9 1 0 0 0 1 '", 0),
 		    "BUSY a cooling 0+2000 ahead=0 also=0 i ,,,,," },
 		{ BUSY(QUOTED(b, 1, 5300, 1, ""), 0),

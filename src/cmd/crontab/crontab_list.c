@@ -10,6 +10,7 @@
 #include "cmd/preflight.h"
 #include "cmd/print/print.h"
 #include "crontab/load.h"
+#include "crontab/parse/flock_line.h"
 
 #define WIDTH 80
 #define NOTE_INDENT 4
@@ -115,8 +116,12 @@ put_heading(struct text *out, const struct crontab_job *job,
 }
 
 static const char *
-describe_mode(const struct settings *settings)
+describe_mode(const struct crontab_job *job)
 {
+	const struct settings *settings = job->settings;
+
+	if (flock_line_needs_one_host(job))
+		return "plain with flock (runs may overlap on one host only)";
 	if (!settings->overlaps)
 		return "exclusive (one run at a time)";
 	return settings->starts_copies
@@ -137,7 +142,7 @@ put_job(struct text *out, const struct crontab_job *job,
 	if (job->settings->text != NULL)
 		put_field(out, "options:", job->settings->text);
 	if (call->as_cron)
-		put_field(out, "mode:", describe_mode(job->settings));
+		put_field(out, "mode:", describe_mode(job));
 	if (call->as_cron && job->mails_only_failure)
 		put_field(out, "mail:", "only after a failure (-n)");
 	put_field(

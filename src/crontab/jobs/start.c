@@ -10,6 +10,7 @@
 #include "base/message.h"
 #include "base/os/descriptors.h"
 #include "crontab/jobs/output.h"
+#include "crontab/parse/flock_line.h"
 
 /* A pipe, as under cron.  It holds all of INPUT, so it needs no writer. */
 static int
@@ -57,6 +58,7 @@ spec_of(struct start_run *run, const struct start *s)
 	spec.lock.argv = spec.program.argv = run->argv;
 	spec.lock.schedule = s->copies.is_copy ? NULL : &run->schedule;
 	spec.lock.due_ms = s->due_ms;
+	spec.lock.one_host = flock_line_needs_one_host(s->job);
 	spec.waiting.alone |= s->repeated && !spec.waiting.nonblock;
 	if (s->job->settings->terms.outage == DUE_FAILS)
 		spec.waiting.retry_ms =

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/text/seen.h"
+#include "crontab/parse/flock_line.h"
 #include "crontab/plan/catalog.h"
 #include "crontab/plan/host.h"
 #include "crontab/server/guesses.h"
@@ -78,6 +79,7 @@ transfer(struct edit *e, enum roster_action action)
 		if (action == ROSTER_EXPORT &&
 		    e->file->jobs[i]->settings->overlaps)
 			q->action = ROSTER_EXPORT_SHARED;
+		q->one_host = flock_line_needs_one_host(e->file->jobs[i]);
 		q->name =
 		    action == ROSTER_EXPORT ? job->entry->name : job->own.name;
 		q->due_ms = e->jobs[i].due.time > 0 ? e->jobs[i].due.time : 0;

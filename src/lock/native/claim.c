@@ -17,6 +17,7 @@
 /* Places of the words in replies. */
 enum { CLAIMED_DUE = 1, CLAIMED_COUNT, CLAIMED_STATUS };
 enum { AHEAD_NOW = 1 };
+enum { ELSEWHERE_HOST = 1 };
 enum { PAUSED_UNTIL = 1, PAUSED_BY };
 
 struct definition {
@@ -49,8 +50,8 @@ claim_format(char dst[static CLAIM_ARGUMENT], const struct claim_call *call)
 		snprintf(bounds, sizeof(bounds), "/%" PRId64 "/%" PRId64,
 		    call->expected_ms,
 		    (schedule_latest(s, call->due_ms - 1) + call->due_ms) / 2);
-	len = (size_t)snprintf(dst, CLAIM_ARGUMENT, "%" PRId64 "%s %d ",
-	    call->due_ms, bounds, call->attempts);
+	len = (size_t)snprintf(dst, CLAIM_ARGUMENT, "%" PRId64 "%s %d%s ",
+	    call->due_ms, bounds, call->attempts, call->one_host ? "h" : "");
 	if (s != NULL)
 		len += (size_t)snprintf(dst + len, CLAIM_ARGUMENT - len,
 		    "%" PRId64 " %s %s %.*s", call->grace_ms, s->zone.rule,
@@ -64,7 +65,8 @@ claim_argument(char dst[static CLAIM_ARGUMENT], const struct lock_request *want)
 {
 	char programs[PROGRAMS_SIZE];
 	struct claim_call call = { .due_ms = want->due_ms,
-		.grace_ms = want->grace_ms };
+		.grace_ms = want->grace_ms,
+		.one_host = want->one_host };
 
 	dst[0] = '\0';
 	if (want->schedule == NULL)
@@ -82,8 +84,7 @@ claim_argument(char dst[static CLAIM_ARGUMENT], const struct lock_request *want)
 bool
 claim_is_refusal(const char *word)
 {
-	return strcmp(word, "claimed") == 0 || strcmp(word, "paused") == 0 ||
-	       strcmp(word, "ahead") == 0;
+	return span_is_listed("claimed paused ahead elsewhere", span_of(word));
 }
 
 static void
@@ -122,6 +123,11 @@ claim_refusal(
 			    reply_integer(reply_at(r, AHEAD_NOW), 0)));
 	if (strcmp(reply_word(r), "paused") == 0)
 		explain_pause(due, r, f);
+	else if (strcmp(reply_word(r), "elsewhere") == 0)
+		failure_set(f, STATUS_BUSY,
+		    "the line still runs on host %.64s, where its flock cannot "
+		    "see this host",
+		    reply_text(reply_at(r, ELSEWHERE_HOST)));
 	else if (want->rerun)
 		failure_set(f, STATUS_BUSY,
 		    "an attempt for the due time %s is running",

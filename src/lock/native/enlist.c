@@ -45,6 +45,7 @@ add_request(struct requests *batch, const char *prefix,
 	struct claim_call call = { .due_ms = job->due_ms,
 		.grace_ms = job->grace_ms,
 		.attempts = job->attempts,
+		.one_host = job->one_host,
 		.host = jobs->host,
 		.programs = "" };
 	char argument[CLAIM_ARGUMENT];

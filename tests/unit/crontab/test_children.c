@@ -510,10 +510,10 @@ TEST(only_a_due_time_that_is_lost_to_the_previous_run_is_reported)
 		s = start_of(0);
 		s.last_chance = !row->can_be_made_up;
 		job.spec = &s.job->settings->spec;
-		job.outcome.holder = (struct lock_holder){
-			.same_job = !row->unscheduled,
-			.state = row->cooling ? SNAPSHOT_COOLING : SNAPSHOT_HELD
-		};
+		job.outcome.holder =
+		    (struct lock_holder){ .same_job = !row->unscheduled,
+			    .state = row->cooling ? SNAPSHOT_COOLING
+						  : SNAPSHOT_HELD };
 		overrun_report(&s, &r);
 		assert_text(row->title, text_string(&messages), row->message);
 		close_shop();

@@ -107,7 +107,13 @@ end
 
 function actions.export(job)
   if not job then return 'done', '' end
-  local counterpart = {due = calls.decode(ARGV[2]).due, overlaps = action == 'export_shared'}
+  local call = calls.decode(ARGV[2])
+  if call.one_host and job.last and require('schedule/elsewhere').find(job, call) then
+    require('schedule/elsewhere').excuse(job, call.due)
+    schedules.write(job)
+    return 'open'
+  end
+  local counterpart = {due = call.due, overlaps = action == 'export_shared'}
   local state = require('crontab/transfers').export(job, counterpart, this_minute(), revision)
   if state then return 'done', state end
   if counterpart.due > job.last.due then return 'unclaimed' end

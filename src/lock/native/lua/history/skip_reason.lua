@@ -7,6 +7,7 @@ local record = require('storage/record')
 return function(word, skips, obstacle)
   if word == 'claimed' or word == 'paused' then return word end
   if word == 'done' then return 'once-per' end
+  if word == 'elsewhere' then return 'busy' end
   if word == 'home' then return 'cancelled' end
   if word ~= 'busy' then return nil end
   if skips == 'waiters' and obstacle.waiters > 0 then return 'waiters' end

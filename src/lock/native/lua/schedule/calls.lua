@@ -7,6 +7,7 @@
 --   other_zone      the stored definition has the same cron expressions in another time zone
 --   is_covered      and the last claim is nearest to this due time, or to a later one
 --   rerun           one more attempt is wanted, even if the due time is claimed
+--   one_host        no run may start while one goes on on another host
 --   definition      as in schedules.lua; the stored one if the call keeps that
 --   sent            the definition in the argument
 --   host, programs  the client's host and, if it sends them, the programs of its command
@@ -19,13 +20,13 @@ local STOPPED = '/stopped'
 
 -- The call in TEXT, without its job; nil if it is invalid.
 local function decode(text)
-  local due, expected_by, halfway, attempts, rule, newline, host, rest =
-    text:match('^(%d+)/?(%d*)/?(%d*) (%d+) ([^\n]*)(\n?)([^\n]*)(.*)$')
+  local due, expected_by, halfway, attempts, flag, rule, newline, host, rest =
+    text:match('^(%d+)/?(%d*)/?(%d*) (%d+)(h?) ([^\n]*)(\n?)([^\n]*)(.*)$')
   if not due or #text > 2048 then return nil end
   local definition = {rule = rule, host = newline ~= '' and host}
   return {due = due + 0, expected_by = expected_by ~= '0' and tonumber(expected_by), halfway = tonumber(halfway),
     attempts = attempts + 0, rerun = attempts == '0', definition = definition, sent = definition, host = host,
-    programs = rest ~= '' and rest:sub(2)}
+    one_host = flag == 'h', programs = rest ~= '' and rest:sub(2)}
 end
 
 -- Apply the rule for a CALL whose definition is not the stored one (rules.md: one time zone).

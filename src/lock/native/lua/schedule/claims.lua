@@ -27,7 +27,9 @@ local function refusal(call, request)
   call.verdict = {previous = previous, may_retry = may_retry, unclaimed = unclaimed}
   local pauses = not call.rerun and redis.pcall('GET', KEYS[1] .. jobs.PAUSE)
   local paused = pauses and require('schedule/pauses').refusal(call, pauses)
-  return paused or not unclaimed and {'claimed', tostring(last.due), last.count, last.status}
+  if paused or not unclaimed then return paused or {'claimed', tostring(last.due), last.count, last.status} end
+  local other_host = call.one_host and require('schedule/elsewhere').find(call.job, call)
+  return other_host and {'elsewhere', other_host}
 end
 
 -- The programs for which the host of CALL has claimed its due time before, if it has.
@@ -44,6 +46,7 @@ local function acquired(call, request, reply)
   -- A request that had the lock already has no verdict.
   local claims = word == 'held' and call.verdict and call.verdict.unclaimed
   if claims then calls.claim(call, request.id, reply[2]) end
+  if word == 'elsewhere' and not call.rerun then require('schedule/elsewhere').excuse(job, call.due) end
   local redefines = job.definition.rule ~= call.definition.rule
   local differs = redefines or call.other_zone
   if call.expected_by then

@@ -311,7 +311,7 @@ static const struct {
 	    "exit status if busy or skipped (default: %s)" },
 	{ OPTION_DRY_RUN, "run", "check FILE and list its jobs, without a server" },
 	{ OPTION_WAIT, "run",
-	    "max. wait (default: %s; 0 with --schedule)" },
+	    "max. wait (default: %s; --schedule: --grace)" },
 	{ OPTION_WAIT, "reset", "wait until it is free, at most that long" },
 	{ OPTION_WAIT, "reset-all",
 	    "wait until they are free, at most that long" },

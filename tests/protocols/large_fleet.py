@@ -61,7 +61,7 @@ def compare(server, rosters, seed):
     server.do('FLUSHALL')
     used = 0
     for request in requests(random.Random(seed), server, rosters[0]):
-        old, new = ((roster.call(*request)[7:], *roster.knowledge()) for roster in rosters)
+        old, new = ((roster.call(*request)[8:], *roster.knowledge()) for roster in rosters)
         if old != new:
             return f'seed {seed}: {request}: {[pair for pair in zip(old, new) if pair[0] != pair[1]]}', used
         used += len(new[2]) > server.do('HGET', 'new', 'hosts').count('\n')

@@ -41,7 +41,7 @@ class RosterRequests:
         # A host that misses a reply makes its next request with an outdated revision.
         if reply[0] in ('ok', 'stale') and self.rnd.random() < .8:
             self.revision, _, self.updated = reply[3].split(' ')[:3]
-        return reply[7:]
+        return reply[8:]
 
     def visit(self):
         self.host = self.pick(*HOSTS)

@@ -145,9 +145,9 @@ manual_item() {
 	try -n "$lock" -- true
 	assert_status 75
 	"$NETFLOCK" --help | grep -q 'busy.*(default: 75)' || fail "the default of -E is not 75"
-	try --schedule @yearly "$lock" -- true
+	try --schedule @yearly --grace 10ms "$lock" -- true
 	assert_status 75
-	"$NETFLOCK" --help | grep -q 'wait.*; 0 with --schedule)' || fail "the default of -w is not 0"
+	"$NETFLOCK" --help | grep -q 'wait.*; --schedule: --grace)' || fail "the default of -w is not the grace"
 	release_holder
 }
 

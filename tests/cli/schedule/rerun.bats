@@ -142,7 +142,7 @@ setup() { schedule_setup; }
 @test "on a terminal a skip says why and names --rerun, unless it is quiet" {
 	typed() { run script -qec "'$NETFLOCK' $* --schedule '$NIGHTLY' $lock -c true" /dev/null </dev/null; }
 	hold "$lock"
-	typed
+	typed -n
 	assert_status 75
 	assert_output_matches 'busy: held by .*add --rerun to run it once the lock is free'
 	release_holder

@@ -92,12 +92,12 @@ teardown() {
 	for lock in claimed paused min-hold busy; do
 		schedule=$NIGHTLY
 		[ $lock != paused ] || schedule=@yearly
-		fire "$schedule" --report "$report"
+		fire "$schedule" -n --report "$report"
 		assert_skipped $lock
 		assert_equal "$(jq .exit_status "$report")" 75
-		fire "$schedule" -E 0
+		fire "$schedule" -n -E 0
 		assert_equal "$status$stderr" 0
-		NETFLOCK_CONFIG=$conf fire "$schedule"
+		NETFLOCK_CONFIG=$conf fire "$schedule" -n
 		assert_equal "$status$stderr" 0
 	done
 	release_holder
@@ -107,9 +107,9 @@ teardown() {
 	fire "$NIGHTLY"
 	at '2026-03-05 09:00'
 	hold "$lock"
-	fire "$NIGHTLY"
+	fire "$NIGHTLY" -n
 	assert_skipped busy
-	fire "$NIGHTLY" --if-unreachable wait
+	fire "$NIGHTLY" --grace 100ms --if-unreachable wait
 	assert_skipped busy
 	assert_equal "$(job .skips)" 2
 	fire "$NIGHTLY" -w 100ms
@@ -121,10 +121,61 @@ teardown() {
 	assert_starts '2026-03-02 03:15' '2026-03-05 03:15'
 }
 
+@test "calls wait for a lock that is not held by their own job, and one of them runs" {
+	local row holder options pids
+	# The name and options of the holder, and the options of the calls
+	for row in "$lock|" "$lock -s|--slots 1" "$lock|--connect-timeout 5s" "$lock --min-hold 1ms|" "db|--with db" \
+		"other --schedule @daily --with db|--with db" "other --schedule @daily --with $lock|"; do
+		read -ra holder <<<"${row%|*}"
+		read -ra options <<<"${row#*|}"
+		$R FLUSHALL
+		: >"$STARTS"
+		hold "${holder[@]}"
+		pids=()
+		for _ in 1 2; do
+			background "$NETFLOCK" --schedule "$NIGHTLY" "${options[@]}" "$lock" -c 'echo ran >>"$STARTS"'
+			pids+=("$PID")
+		done
+		wait_for_waiters 2
+		assert_starts
+		release_holder
+		assert_statuses_of '0 75' "${pids[@]}"
+		assert_starts ran
+		assert_equal "$(job '.skips, .last_skip.reason')$(cat "$BATS_TEST_TMPDIR"/*.err)" '1 claimed' "$row"
+	done
+}
+
+@test "a call does not wait for its own job, as a rerun, or beyond the next due time" {
+	hold "$lock" --ttl 2d --schedule "$NIGHTLY" --with db
+	at '2026-03-03 03:15'
+	fire "$NIGHTLY" --with db
+	assert_skipped busy
+	release_holder
+	fire "$NIGHTLY" --min-hold 2d
+	at '2026-03-04 03:15'
+	fire "$NIGHTLY"
+	assert_skipped min-hold
+	assert_equal "$(job .skips)" 2
+
+	# A host whose line has no --schedule yet has just run the job.
+	netflock --min-hold 1h moving true
+	lock=moving fire "$NIGHTLY" --min-hold 1h
+	lock=moving assert_skipped min-hold
+
+	lock=other
+	hold "$lock"
+	fire '* * * * *' --rerun
+	assert_status 75
+	host_at '2026-03-04 03:15:57'
+	fire '* * * * *'
+	assert_skipped busy
+	release_holder
+}
+
 @test "a busy first call does not shut out an earlier due time" {
 	hold "$lock"
 	host_at '2026-03-02 03:17'
-	fire '* * * * *'
+	fire '* * * * *' -n
 	release_holder
 	host_at '2026-03-02 03:15:10'
 	fire '* * * * *'
@@ -419,14 +470,14 @@ teardown() {
 	assert_status 0
 	assert_said_only schedule-differs 'new=0 5 * * *' "old=$NIGHTLY" "host=$(hostname)"
 	assert_starts '2026-03-02 03:15' '2026-03-02 05:00'
-	TZ=Asia/Tokyo fire '0 5 * * *'
+	TZ=Asia/Tokyo fire '0 6 * * *'
 	assert_said_only schedule-differs zone=Asia/Tokyo other=UTC
-	assert_equal "$(job '.schedule, .zone')" '0 5 * * * Asia/Tokyo'
+	assert_equal "$(job '.schedule, .zone')" '0 6 * * * Asia/Tokyo'
 }
 
 @test "another spelling of a schedule or zone is no disagreement" {
 	fire @weekly
-	for spelling in '0 0 * * SUN' '00 0  * jan-dec 7' 'TZ=Etc/UTC 0 0 * * 0'; do
+	for spelling in '0 0 * * SUN' '00 0  * jan-dec 7' 'TZ=Etc/UTC 0 0 * * 0' 'TZ=GMT0 @weekly'; do
 		fire "$spelling" --grace 1h
 		assert_skipped claimed
 	done

@@ -81,7 +81,7 @@ assert_health() {
 
 @test "a job that has never got its lock becomes overdue" {
 	hold "$lock" --ttl 1d
-	fire "$NIGHTLY" --keep-summary 0
+	fire "$NIGHTLY" -n --keep-summary 0
 	assert_health ok
 	at '2026-03-02 03:21'
 	assert_health overdue

@@ -216,7 +216,7 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 	while IFS='|' read -r held options expected; do
 		lock=$name.$((count += 1))
 		hold ${held//NAME/$lock}
-		missing @daily $options
+		missing @daily --grace 10ms $options
 		assert_equal "$status" "$expected" "'$options' behind '$held'"
 		release_holder
 	done <<-ROWS
@@ -234,10 +234,10 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 
 @test "a job that skips every due time without its command is overdue" {
 	hold "$lock" --ttl 2d
-	missing "$NIGHTLY"
+	missing "$NIGHTLY" -n
 	assert_skipped busy
 	at '2026-03-03 03:15'
-	missing "$NIGHTLY"
+	missing "$NIGHTLY" -n
 	assert_health overdue
 	release_holder
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=schedule,operator,releases
-# A job with --schedule is broken while its hosts use different time zones.
+# A job runs once although its hosts use different time zones, and is broken while those give it different due times.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load ../common
 load ../crontab
@@ -13,10 +13,12 @@ SCHEDULE=$NIGHTLY
 # call 'DAY TIME' HOST ZONE HEALTH [OPTION]...: at that time in UTC, the host calls the job, which then has HEALTH.
 call() {
 	clock "${1% *}" "${1#* }"
-	TZ=$3 run "$WITH_HOSTNAME" "$2" "$NETFLOCK" -E 0 --schedule "$SCHEDULE" "${@:5}" "$lock" true
-	assert_status 0
+	TZ=$3 run "$WITH_HOSTNAME" "$2" "$NETFLOCK" -E 0 --schedule "$SCHEDULE" "${@:5}" "$lock" -c \
+		"echo '$2' >>\"\$STARTS\"; exit ${EXIT:-0}"
+	assert_status "${EXIT:-0}"
 	assert_health "$1" "$4"
 }
+assert_ran_on() { assert_equal "$(xargs <"$STARTS")" "$*" 'the hosts of the runs'; }
 assert_health() { # 'DAY TIME' HEALTH
 	clock "${1% *}" "${1#* }"
 	assert_equal "$(NETFLOCK=$READER job .health) $(NETFLOCK=$READER job .health '*')" "$2 $2" "the health at $1"
@@ -29,6 +31,7 @@ setup() {
 @test "the check names two hosts and their zones, and the job has still succeeded" {
 	call '03 02:15' a $BERLIN ok
 	call '03 03:15' b UTC broken
+	assert_output_matches "$(sentence zone-differs zone=UTC host=a other=$BERLIN)"
 	try status --check
 	assert_status 1
 	assert_output_matches "^$lock: broken: the time zones of a \(Europe/Berlin\) and b \(UTC\) differ; last success"
@@ -50,6 +53,7 @@ setup() {
 	call '05 03:15' c UTC broken
 	call '06 02:15' a $BERLIN broken
 	call '06 02:15' c $BERLIN ok
+	assert_ran_on a a b a
 	assert_equal "$($R KEYS '*#zones')" ''
 }
 
@@ -72,10 +76,11 @@ setup() {
 	call '03 03:15' b UTC broken
 	call '04 02:15' a $BERLIN broken
 	call '04 03:15' b UTC broken
-	call '05 03:15' b UTC broken
-	assert_health '05 03:21' ok
+	assert_health '05 02:19' broken
+	call '05 03:15' b UTC ok
 	call '06 03:15' b UTC ok
 	call '13 03:15' b UTC ok
+	assert_ran_on a a b b b
 	assert_equal "$($R KEYS '*#zones')" ''
 }
 
@@ -103,6 +108,60 @@ setup() {
 	call '05 02:15' a Europe/Paris ok
 	call '05 03:15' a UTC ok
 	call '06 03:15' a Etc/UTC ok
+	assert_ran_on retired a laptop a a
+}
+
+@test "zones with the same due times raise no alarm and no warning" {
+	local row zone
+	for row in "GMT0|$NIGHTLY" "$BERLIN|*/5 * * * *" "Asia/Kolkata|15,45 * * * *"; do
+		IFS='|' read -r zone SCHEDULE <<<"$row"
+		$R FLUSHALL
+		: >"$STARTS"
+		for turn in "03 a UTC" "03 b $zone" "04 b $zone" "04 a UTC"; do
+			read -r day host in <<<"$turn"
+			call "$day 03:15" "$host" "$in" ok
+			assert_output ''
+		done
+		assert_ran_on a b
+	done
+}
+
+@test "a claim counts for the nearest due time of another zone, and for no other" {
+	local row calls hosts turn time host zone
+	# The schedule; the calls, whose hosts are named after their zones; and those that run
+	for row in "$NIGHTLY|03-03:15=UTC 04-02:15=Berlin 05-03:15=UTC|UTC Berlin UTC" \
+		"$NIGHTLY|03-02:15=Berlin 03-02:30=UTC 03-03:15=UTC|Berlin" \
+		"$NIGHTLY|03-03:15=UTC 03-15:15=Auckland 04-03:15=UTC 04-15:15=Auckland|UTC UTC" \
+		"0 8,12 * * *|03-07:00=Berlin 03-08:00=UTC 03-12:00=UTC|Berlin UTC" \
+		"0 * * * *|03-07:00=Berlin 03-08:00=UTC 03-09:00=Berlin|Berlin UTC Berlin"; do
+		IFS='|' read -r SCHEDULE calls hosts <<<"$row"
+		$R FLUSHALL
+		: >"$STARTS"
+		for turn in $calls; do
+			IFS='-=' read -r day time host <<<"$turn"
+			case $host in Berlin) zone=$BERLIN ;; Auckland) zone=NZST-12 ;; *) zone=UTC ;; esac
+			clock "$day" "$time"
+			TZ=$zone "$WITH_HOSTNAME" "$host" "$NETFLOCK" -E 0 --schedule "$SCHEDULE" "$lock" -c 'uname -n >>"$STARTS"'
+		done
+		assert_ran_on "$hosts"
+	done
+}
+
+@test "the attempts of a due time are shared between the zones" {
+	EXIT=1 call '03 02:15' a $BERLIN failed --attempts 2
+	EXIT=1 call '03 03:15' b UTC broken --attempts 2
+	call '03 03:16' c UTC broken --attempts 2
+	assert_ran_on a b
+}
+
+@test "zones with one name are told apart by their rules" {
+	mkdir zoneinfo
+	cp "/usr/share/zoneinfo/$BERLIN" zoneinfo/UTC
+	TZDIR=$PWD/zoneinfo call '03 02:15' a UTC ok
+	call '03 03:15' b UTC broken
+	assert_output_matches 'is UTC = UTC0 here, but host a has used UTC = CET-1CEST,'
+	try status --check
+	assert_output_matches 'the time zones of a \(UTC = CET-1CEST,[^ ]*\) and b \(UTC = UTC0\) differ'
 }
 
 @test "hosts in different zones agree if the schedule names one" {

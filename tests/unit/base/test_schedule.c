@@ -316,6 +316,42 @@ TEST(schedules_are_the_same_if_they_mean_the_same)
 	}
 }
 
+TEST(zones_are_equivalent_if_they_give_the_same_due_times_all_year)
+{
+	static const struct {
+		const char *text, *zone, *other;
+		bool same;
+	} rows[] = {
+		{ "15 3 * * *", "UTC0", "GMT0", true },
+		{ "15 3 1 1 *", "CST-8", "<+08>-8", true },
+		{ "*/5 * * * *", "UTC0", BERLIN, true },
+		{ "*/15 * * * *", HAVANA, "<+0545>-5:45", true },
+		{ "7 * * * *; 9 0-23 1-31 * 3", "EST5", BERLIN, true },
+		{ "0 */6 * * *", "CST6", "<+06>-6", true },
+		{ "15 3 * * *", "<-10>10", "<+14>-14", true },
+		{ "15 3 * * 1", "<-10>10", "<+14>-14", false },
+		{ "15 3 * * *", "CET-1", BERLIN, false },
+		{ "0 * * * *", "UTC0", LORD_HOWE, false },
+		{ "*/7 * * * *", "UTC0", "IST-5:30", false },
+		{ "*/20 * * * *; */30 * * * *", "UTC0", "IST-5:30", false },
+		{ "0 */2 * * *", "UTC0", BERLIN, false },
+		{ "* 8-18 * * *", "UTC0", BERLIN, false },
+		{ "* * * * 1-5", "UTC0", BERLIN, false },
+		{ "* * 1-30 * *", "UTC0", BERLIN, false },
+		{ "* * * 1-11 *", "UTC0", BERLIN, false },
+	};
+
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const char *a = rows[i].zone, *b = rows[i].other;
+		int period = schedule_period(span_of(rows[i].text), 1);
+		int64_t now_ms = INT64_C(1800000000000);
+
+		if ((zone_fingerprint(a, a, period, now_ms) ==
+			zone_fingerprint(b, b, period, now_ms)) != rows[i].same)
+			fail_msg("'%s' in %s and %s\n", rows[i].text, a, b);
+	}
+}
+
 TEST(a_bad_schedule_is_refused_with_its_cause)
 {
 	static const char *const rows[][2] = {

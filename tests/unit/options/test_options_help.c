@@ -400,7 +400,7 @@ static const struct {
 		    "command line is wrong\n" },
 	{ .line = "help",
 	    .text = "\n  -w, --wait, --timeout=DUR   max. wait "
-		    "(default: for ever; 0 with --schedule)\n" },
+		    "(default: for ever; --schedule: --grace)\n" },
 	{ .line = "help crontab",
 	    .text = "\n      --dry-run               check FILE and "
 		    "list its jobs, without a server\n" },

@@ -22,7 +22,7 @@
 #define WITH_B .with = (const char *const[]){ "b" }, .with_count = 1
 #define SCHEDULED \
 	.schedule = &daily, .due_ms = 60000, .grace_ms = 5, .attempts = 2
-#define CLAIM "60000/86400005 2 5 UTC0 UTC @daily\nweb1\njob\t"
+#define CLAIM "60000/86400005/30000 2 5 UTC0 UTC @daily\nweb1\njob\t"
 #define RUN(...)                                                   \
 	.operation = LOCK_RELEASE, .run = &(const struct lock_run) \
 	{                                                          \
@@ -225,7 +225,8 @@ static const struct {
 	{ { .limit = 2, SCHEDULED }, { .operation = LOCK_RENEW },
 	    RENEW("7 2 '' '' '' " CLAIM) },
 	{ { SCHEDULED, .rerun = true }, { .operation = LOCK_RENEW },
-	    RENEW("7 - '' '' '' 60000/86400005 0 5 UTC0 UTC @daily\nweb1\n") },
+	    RENEW("7 - '' '' '' 60000/86400005/30000 0 5 UTC0 UTC "
+		  "@daily\nweb1\n") },
 	{ { SCHEDULED, .keeps_definition = true }, { .operation = LOCK_RENEW },
 	    RENEW("7 - '' '' '' 60000 2 \nweb1\n") },
 	{ .call = { LOCK_LEAVE, .skip = "timeout" },

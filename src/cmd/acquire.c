@@ -22,13 +22,15 @@
 #include "base/os/signals.h"
 
 /* status and history take patterns, so one looks like a way to pause jobs. */
-static void
-warn_of_pattern(const char *name)
+static const char *
+find_pattern(const struct lock_request *lock)
 {
-	if (cmd_is_surely_glob(name))
-		message_say(MESSAGE_WARNING, name,
-		    "this is one lock with a literal name, not a pattern: jobs "
-		    "whose names match it are not paused");
+	if (cmd_is_surely_glob(lock->name))
+		return lock->name;
+	for (size_t i = 0; i < lock->with_count; i++)
+		if (cmd_is_surely_glob(lock->with[i]))
+			return lock->with[i];
+	return nullptr;
 }
 
 /*
@@ -94,13 +96,16 @@ cmd_acquire(const struct options *o)
 {
 	static struct job job; /* as long as the process */
 	const struct job_spec spec = options_job_of_script(o);
+	const char *pattern = find_pattern(&spec.lock);
 	bool with_fence = options_flag(o, OPTION_FENCE);
 	struct failure f = { .status = STATUS_INTERNAL };
 	int status = STATUS_INTERNAL;
 
-	warn_of_pattern(spec.lock.name);
-	for (size_t i = 0; i < spec.lock.with_count; i++)
-		warn_of_pattern(spec.lock.with[i]);
+	if (pattern != nullptr) {
+		message_always(pattern, "acquire takes no pattern: to keep "
+		    "scheduled jobs from starting, use --pause DUR");
+		return STATUS_USAGE;
+	}
 	if (job_open(&job, &spec, &f) == 0 && job_find_script(&job, &f) == 0 &&
 	    job_make_lock(&job, &f) == 0 &&
 	    getting_acquire(&job, &status, &f) == RESULT_OK)

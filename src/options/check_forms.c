@@ -239,10 +239,8 @@ options_check_status(struct options *o)
 		return options_refuse(o, "--interval %.60s needs --watch",
 		    options_text(o, OPTION_INTERVAL));
 	if (o->values[OPTION_MAX_AGE].changed)
-		message_say(MESSAGE_WARNING, NULL,
-		    "the last --max-age, %.60s, applies to all names: use one "
-		    "call for each age",
-		    options_text(o, OPTION_MAX_AGE));
+		return options_refuse(o, "--max-age applies to all names: use "
+					 "one call for each age");
 	if (options_given_here(o, OPTION_QUIET) && !checks_jobs &&
 	    check_quiet_status(o) == -1)
 		return -1;

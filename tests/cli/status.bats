@@ -379,10 +379,6 @@ last_run_is() { netflock status "$lock" | grep -A 1 '^  last run' | grep -q "UTC
 	assert_output "[]"
 	try status 'cache[eu]'
 	assert_output "cache[eu]: free"$'\n'"  unknown  the server has never seen this name, or has forgotten it"
-	# A pause that was meant as a pattern does not hide the locks once it is over.
-	netflock acquire -t 30s -q --token pause 'prod/*'
-	netflock release 'prod/*' pause
-	assert_equal "$(netflock status --names 'prod/*' | sort | xargs)" "prod/a prod/b"
 	try status --match 'none/*'
 	assert_silent
 	try status -q --match 'prod/*' x

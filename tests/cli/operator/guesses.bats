@@ -151,22 +151,27 @@ print(r["name"], r["outcome"], r["exit_status"], r["locked"], r["started"], r["c
 	assert_said_only cannot-run-word lock=unlock word="reset' or 'netflock release"
 }
 
-@test "acquire warns that a pattern is a literal name, and acquires it" {
+@test "acquire refuses a pattern, also with -q or in --with, and locks nothing" {
 	local name
 	for name in "$lock/*" "$lock?" "$lock/[ab]" "${lock}[1-3]"; do
-		try acquire --ttl 1m --token pause "$name"
-		assert_equal "$status $output" "0 pause"
-		assert_said_only literal-name lock="$name"
-		netflock release "$name" pause
+		try acquire -q --ttl 1m "$name"
+		assert_equal "$status:$output" 64:
+		assert_said_only no-pattern lock="$name"
 	done
-	try acquire --ttl 1m --with "$lock/*" "$lock"
-	assert_status 0
-	assert_said_only literal-name lock="$lock/*"
+	try acquire --pid $$ --with other --with "$lock/*" "$lock"
+	assert_equal "$status:$output" 64:
+	assert_said_only no-pattern lock="$lock/*"
+	assert_equal "$($R KEYS "*$lock*")" ''
 }
 
-@test "acquire does not warn with -q, or of a name like cache[eu]" {
-	try acquire -q --ttl 1m "$lock/*"
-	assert_equal "$status $stderr" "0 "
+@test "--pause takes the pattern that acquire refuses" {
+	netflock --schedule @daily "$lock/job" true
+	netflock --pause 1h "$lock/*"
+	run -75 netflock --schedule '* * * * *' "$lock/job" true
+}
+
+@test "acquire takes a name like cache[eu], and a command runs under any name" {
 	try acquire --ttl 1m "${lock}[eu]"
 	assert_equal "$status $stderr" "0 "
+	netflock "$lock/*" true
 }

@@ -345,18 +345,6 @@ three_jobs() {
 	done
 }
 
-@test "a lock that was acquired as 'prod/*' does not hide the jobs that match" {
-	three_jobs
-	token=$(netflock acquire -t 30s 'prod/*')
-	exits 1 status --max-age 1h --names 'prod/*'
-	assert_output prod/bad
-	assert_equal "$(all_jobs 'prod/*')" 'prod/* prod/bad prod/good'
-	netflock release 'prod/*' "$token"
-	exits 1 status --max-age 1h --names 'prod/*'
-	assert_output prod/bad
-	assert_equal "$(all_jobs 'prod/*')" 'prod/bad prod/good'
-}
-
 @test "a job that is called 'prod/*' does not hide the jobs that match" {
 	three_jobs
 	netflock 'prod/*' true
@@ -432,13 +420,12 @@ three_jobs() {
 	assert_silent
 }
 
-@test "--max-age is sorted, and warns that its last value applies to all names" {
+@test "--max-age is sorted" {
 	for name in m z a-b a; do exits 1 "$name" false; done
 	exits 1 status --max-age 1h --names
 	assert_equal "$(xargs <<<"$output")" 'a a-b m z'
-	exits 1 status --max-age 5m z --max-age 32d a --json
+	exits 1 status --max-age 1h z --max-age 60m a --json
 	assert_equal "$(jq -c 'map(.name)' <<<"$output")" '["a","z"]'
-	assert_stderr_line 'netflock: the last --max-age, 32d, applies to all names: .*'
 }
 
 @test "--max-age reports once what is named twice" {

@@ -74,6 +74,7 @@ hold_after_reset() {
 
 @test "reset frees a lock that never expires" {
 	use_options
+	lock=${lock%'*'} # acquire takes no pattern
 	for protocol in redis-py python-redis-lock; do
 		AT=(--url "$URL" --protocol "$protocol")
 		netflock acquire "${AT[@]}" --ttl none "$lock"

@@ -475,11 +475,13 @@ TEST(status_history_and_reset_refuse_what_has_no_meaning)
 		    .said = "--interval 2 needs --watch" },
 		{ .line = "status --interval=2 --watch" },
 		{ .line = "status --max-age=1h a --max-age=2h b",
-		    .said = "the last --max-age, 2h, applies to all names: use "
-			    "one call for each age" },
+		    .status = 64,
+		    .said = "--max-age applies to all names: use one call for "
+			    "each age" },
 		{ .line = "status --max-age=1h --max-age=2h --max-age=2h",
-		    .said = "the last --max-age, 2h, applies to all names: use "
-			    "one call for each age" },
+		    .status = 64,
+		    .said = "--max-age applies to all names: use one call for "
+			    "each age" },
 		{ .line = "status --max-age=1h a --max-age=60m b" },
 		{ .line = "history --output",
 		    .status = 64,

@@ -262,7 +262,7 @@ fill_arguments(struct mail *m, const char *from, struct failure *f)
 	}
 	while ((to = strsep(&rest, separators)) != NULL) {
 		to += strspn(to, " \t");
-		if (*to == '\0')
+		if (!route_is_recipient(span_of(to)))
 			continue;
 		if (!is_address(to))
 			return failure_set(f, STATUS_CONFIG,

@@ -3,6 +3,8 @@
 #ifndef CRONTAB_ROUTE_H
 #define CRONTAB_ROUTE_H
 
+#include "base/text/span.h"
+
 struct route_facts {
 	bool loop;
 	bool has_sendmail;
@@ -15,5 +17,7 @@ struct route {
 };
 
 struct route route_choose(const struct route_facts *facts);
+/* Whether WORD, an item of MAILTO, is neither empty nor /dev/null. */
+bool route_is_recipient(struct span word);
 
 #endif

@@ -65,10 +65,11 @@ b"
 	has_mails 1
 }
 
-@test "the line's MAILTO comes before the caller's, and an empty one sends nothing" {
+@test "the line's MAILTO comes before the caller's, and an empty one or /dev/null sends nothing" {
 	use_sendmail
-	crontab '* * * * * echo first' 'MAILTO=a@x, b' MAILFROM=c@x CONTENT_TYPE=text/html '* * * * * echo second' 'MAILTO=""' '* * * * * echo third'
-	MAILTO=caller quiet_pass --as-cron
+	crontab '* * * * * echo first' 'MAILTO=a@x, b' MAILFROM=c@x CONTENT_TYPE=text/html '* * * * * echo second' 'MAILTO=""' '* * * * * echo third' \
+		'MAILTO="/dev/null"' '* * * * * echo fourth'
+	MAILTO=/dev/null,caller quiet_pass --as-cron
 	has_mails 2
 	assert_equal "$(recipients_of first) $(recipients_of second)" '[caller] [-f][c@x][a@x][b]'
 	assert_equal "$(mail_with second | grep -cxE 'From: c@x|To: a@x, b|Content-Type: text/html')" 3

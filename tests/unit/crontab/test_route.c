@@ -18,10 +18,17 @@ TEST(a_loop_logs_unless_a_recipient_gets_the_mail)
 		{ { .mailto = "" }, logged },
 		{ { .mailto = " ,\t" }, logged },
 		{ { .mailto = ", ops" }, logged },
+		{ { .mailto = "/dev/null" }, logged },
 		{ { .has_sendmail = true, .mailto = NULL }, mailed },
 		{ { .has_sendmail = true, .mailto = "" }, discarded },
 		{ { .has_sendmail = true, .mailto = " ,\t" }, discarded },
 		{ { .has_sendmail = true, .mailto = ", ops" }, mailed },
+		{ { .has_sendmail = true, .mailto = "/dev/null" }, discarded },
+		{ { .has_sendmail = true, .mailto = "'/dev/null' " },
+		    discarded },
+		{ { .has_sendmail = true, .mailto = "\"\"" }, discarded },
+		{ { .has_sendmail = true, .mailto = "/dev/null,ops" }, mailed },
+		{ { .has_sendmail = true, .mailto = "/dev/null2" }, mailed },
 		{ { .loop = true, .mailto = NULL }, logged },
 		{ { .loop = true, .mailto = "" }, logged },
 		{ { .loop = true, .mailto = " ,\t" }, logged },
@@ -34,6 +41,8 @@ TEST(a_loop_logs_unless_a_recipient_gets_the_mail)
 		    logged },
 		{ { .loop = true, .has_sendmail = true, .mailto = ", ops" },
 		    mailed },
+		{ { .loop = true, .has_sendmail = true, .mailto = "/dev/null" },
+		    logged },
 	};
 
 	for (size_t i = 0; i < COUNT(rows); i++) {

@@ -204,19 +204,31 @@ put_subject(
 	text_put(head, "\n");
 }
 
-/*
- * As under cron, a job may encode its own output, and name that ENCODING.
- * RFC 2045 forbids encoding a composite TYPE, so such a body becomes text.
- */
-static void
-put_mime(struct mail *m, const char *type, const char *encoding)
+/* RFC 2045 forbids encoding such a type. */
+static bool
+is_composite(const char *type)
 {
 	struct span media = span_of(type != NULL ? type : "");
 
-	if (m->quoted) {
-		encoding = "quoted-printable";
-		if (span_strip_prefix(&media, "multipart/") ||
-		    span_strip_prefix(&media, "message/"))
+	return span_strip_prefix(&media, "multipart/") ||
+	       span_strip_prefix(&media, "message/");
+}
+
+enum encoding
+mail_encoding(const struct mail_source *s)
+{
+	if (is_composite(find_variable(s, "CONTENT_TYPE")))
+		return ENCODING_NONE;
+	return encoding_parse(find_variable(s, "CONTENT_TRANSFER_ENCODING"));
+}
+
+/* The job may name an ENCODING.  A composite TYPE becomes text if we encode. */
+static void
+put_mime(struct mail *m, const char *type, const char *encoding)
+{
+	if (m->encoding != ENCODING_NONE) {
+		encoding = encoding_name(m->encoding);
+		if (is_composite(type))
 			type = NULL;
 	} else if (encoding != NULL && strcasecmp(encoding, "auto") == 0) {
 		encoding = NULL;
@@ -318,7 +330,9 @@ mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
 		    1, sizeof(options) + (strlen(to) + 3) * sizeof(*m->argv)),
 		.envp = make_environment(s),
 		.recipients = strdup(to),
-		.quoted = quoted_is_needed(body) };
+		.encoding = mail_encoding(s) };
+	if (m->encoding == ENCODING_NONE && quoted_is_needed(body))
+		m->encoding = ENCODING_QUOTED;
 	put_header(&m->head, "From", from, "root (Cron Daemon)");
 	put_header(&m->head, "To", to, "undisclosed-recipients:;");
 	put_subject(&m->head, s, &self);

@@ -10,6 +10,7 @@
 
 #include "base/text/span.h"
 #include "base/text/text.h"
+#include "crontab/mail/encoding.h"
 #include "crontab/mail/route.h"
 
 struct crontab_call;
@@ -27,12 +28,14 @@ struct mail_source {
 struct mail {
 	char *program;
 	const char **argv, **envp;
-	char *recipients; /* argv points into this */
-	struct text head; /* with its empty line */
-	bool quoted;	  /* the head declares the body quoted-printable */
+	char *recipients;	/* argv points into this */
+	struct text head;	/* with its empty line */
+	enum encoding encoding; /* which the body still needs */
 };
 
 struct route mail_route(const struct mail_source *s);
+/* The encoding of the job's output.  A mail's BODY must be decoded from it. */
+enum encoding mail_encoding(const struct mail_source *s);
 /* Returns 0, or -1 with F set.  mail_free() in any case. */
 int mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
     struct failure *f);

@@ -14,7 +14,6 @@
 #include "base/os/descriptors.h"
 #include "base/time/deadline.h"
 #include "crontab/mail/mail.h"
-#include "crontab/mail/quoted.h"
 
 #define PATIENCE_MS 30000
 #define POLL_MS 20
@@ -24,7 +23,7 @@ struct sendmail {
 	/* We keep the input's read end, to see what sendmail leaves unread. */
 	int input[2], output[2];
 	struct span next, body; /* what is still to be written, in this order */
-	bool quoted;
+	enum encoding encoding;
 	int64_t stalled_at;
 	const _Atomic int64_t *until;
 	char printed[256]; /* the beginning of its output */
@@ -73,12 +72,14 @@ static void
 write_input(struct sendmail *s)
 {
 	static char encoded[65536];
-	struct span *part = s->next.len > 0 || s->quoted ? &s->next : &s->body;
+	bool encodes = s->encoding != ENCODING_NONE;
+	struct span *part = s->next.len > 0 || encodes ? &s->next : &s->body;
 	ssize_t n;
 
-	if (s->next.len == 0 && s->quoted)
+	if (s->next.len == 0 && encodes)
 		s->next = (struct span){ encoded,
-			quoted_encode(encoded, sizeof(encoded), &s->body) };
+			encoding_encode(
+			    s->encoding, encoded, sizeof(encoded), &s->body) };
 	n = write(s->input[1], part->at, part->len);
 	if (n > 0) {
 		part->at += n;
@@ -151,7 +152,7 @@ sendmail_run(const struct mail *m, struct span body,
 		.output = { -1, -1 },
 		.next = span_of(m->head.data),
 		.body = body,
-		.quoted = m->quoted,
+		.encoding = m->encoding,
 		.stalled_at = deadline_after_ms(PATIENCE_MS),
 		.until = until };
 	int error = spawn(&s, m);

@@ -19,17 +19,20 @@
 #define GROWTH_MAX 1500000
 /* A body of this size fits even if the encoding triples it. */
 #define BINARY_MAX 3000000
+/* The same for base64, which makes 78 bytes of 57. */
+#define BASE64_MAX 6900000
 #define MAILS_MAX 3
-/* What the mails after the first can carry. */
-#define HELD_MAX ((size_t)(MAILS_MAX - 1) * BODY_MAX)
 #define MESSAGES_MAX 65536
 #define SEVERITY_WARNING 4
 
 struct route
 spool_route(struct spool *s)
 {
-	if (!s->routed)
+	if (!s->routed) {
 		s->route = mail_route(s->source);
+		if (s->route.mails)
+			s->decoder.encoding = mail_encoding(s->source);
+	}
 	s->routed = true;
 	return s->route;
 }
@@ -113,14 +116,23 @@ available_mails(const struct spool *s)
 	return s->withheld ? 0 : MAILS_MAX - s->sent - s->reserved;
 }
 
+static size_t
+body_max(const struct spool *s)
+{
+	return s->decoder.encoding == ENCODING_BASE64 ? BASE64_MAX : BODY_MAX;
+}
+
 /* How many bytes of output the next mail can carry. */
 static size_t
 capacity(const struct spool *s)
 {
 	struct span body = { s->body.text.data, s->body.text.len };
-	bool quoted = quoted_is_needed(body) ||
+	bool quoted = s->decoder.encoding == ENCODING_QUOTED ||
+		      quoted_is_needed(body) ||
 		      quoted_is_needed(span_of(text_string(&s->messages)));
 
+	if (s->decoder.encoding == ENCODING_BASE64)
+		return BASE64_MAX;
 	return quoted && quoted_length(body) > body.len + GROWTH_MAX
 		   ? BINARY_MAX
 		   : BODY_MAX;
@@ -170,17 +182,16 @@ add_to_log(struct spool *s, const char *data, size_t len)
 static void
 make_room(struct spool *s, size_t len)
 {
-	if (s->body.text.len + len > BODY_MAX && available_mails(s) > 0)
+	if (s->body.text.len + len > body_max(s) && available_mails(s) > 0)
 		send_mail(s, false);
-	if (s->body.text.len + len > HELD_MAX)
-		body_shorten(&s->body, BODY_MAX);
+	/* Hold only what the mails after the first can carry. */
+	if (s->body.text.len + len > (MAILS_MAX - 1) * body_max(s))
+		body_shorten(&s->body, body_max(s));
 }
 
-void
-spool_add(struct spool *s, const char *data, size_t len)
+static void
+add_to_mail(struct spool *s, const char *data, size_t len)
 {
-	if (spool_route(s).logs)
-		add_to_log(s, data, len);
 	make_room(s, len);
 	if (s->route.mails)
 		body_add(&s->body, data, len);
@@ -188,11 +199,38 @@ spool_add(struct spool *s, const char *data, size_t len)
 		add_to_log(s, data, len);
 }
 
+/* Empty DATA flushes the decoder. */
+static void
+decode(struct spool *s, struct span data)
+{
+	struct text decoded = {};
+
+	if (data.len > 0)
+		encoding_decode(&s->decoder, &decoded, data);
+	else
+		encoding_flush(&s->decoder, &decoded);
+	if (decoded.len > 0)
+		add_to_mail(s, decoded.data, decoded.len);
+	text_free(&decoded);
+}
+
+void
+spool_add(struct spool *s, const char *data, size_t len)
+{
+	if (spool_route(s).logs)
+		add_to_log(s, data, len);
+	if (s->decoder.encoding == ENCODING_NONE)
+		add_to_mail(s, data, len);
+	else
+		decode(s, (struct span){ data, len });
+}
+
 /* In a loop, the front has logged the message itself. */
 void
 spool_add_message(struct spool *s, const char *line)
 {
 	s->withheld = false;
+	decode(s, span_of(""));
 	if (spool_route(s).mails) {
 		text_format(&s->messages, "%s\n", line);
 		/* No gap can swallow the beginning of the first mail. */
@@ -212,6 +250,7 @@ spool_add_message(struct spool *s, const char *line)
 void
 spool_flush_log(struct spool *s)
 {
+	decode(s, span_of(""));
 	log_lines(s, true);
 	text_free(&s->log);
 }
@@ -239,6 +278,7 @@ spool_finish(struct spool *s)
 {
 	int reserved = s->reserved;
 
+	decode(s, span_of(""));
 	if (spool_has_mail(s) && s->sent == MAILS_MAX)
 		abandon_mail(s, "this run has sent its three mails");
 	spool_flush_log(s);

@@ -26,6 +26,7 @@ struct spool {
 	struct route route;
 	bool diverted; /* the log stands in for a mail that has failed */
 	int sent;      /* mails */
+	struct encoding_decoder decoder;
 	struct body body;
 	struct text messages; /* kept out of the body, and so out of its gap */
 	struct text log;      /* a line that waits for its newline */
@@ -36,7 +37,7 @@ struct route spool_route(struct spool *s);
 void spool_add(struct spool *s, const char *data, size_t len);
 /* Add a message of netflock on a line of its own, and withhold nothing more. */
 void spool_add_message(struct spool *s, const char *line);
-/* Log a last line that has no newline. */
+/* Decode and log a last line that has no newline. */
 void spool_flush_log(struct spool *s);
 /* Whether anything waits to be mailed. */
 bool spool_has_mail(const struct spool *s);

@@ -119,11 +119,35 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 		|%200000d |quoted-printable
 		AUTO|ä\r\n|8bit
 		binary|a\0b|quoted-printable
-		BASE64|a\rb\r\n|quoted-printable
+		7bit|a\rb\r\n|quoted-printable
 	EOF
-	base64 <<<ä >output
-	CONTENT_TRANSFER_ENCODING=base64 quiet_pass --as-cron
-	assert_equal "$(decoded)" ä 'what the job has encoded'
+}
+
+@test "a reader sees the report that a job has encoded, and then its failure" {
+	local variable encode n=0
+	use_sendmail
+	seq -s 'ä=' 3000 >report
+	crontab "$(named job 'eval "$ENCODE" <report; exit 3')"
+	while IFS='|' read -r variable encode; do
+		CONTENT_TRANSFER_ENCODING=$variable ENCODE=$encode try --crontab "$FILE" --as-cron "shop$((++n))"
+		assert_equal "$(header Content-Transfer-Encoding)" "${variable,,}"
+		decoded >shown
+		sed '$d' shown | cmp - report
+		assert_said_in shown job-failed job="shop$n/job" status=3
+		rm inbox/*
+	done <<-'EOF'
+		base64|base64
+		BASE64|base64 -w0
+		Quoted-Printable|sed 's/=/=3D/g; s/ä/=C3=A4/g'
+	EOF
+}
+
+@test "a job's base64 stays within the size of a mail, and is readable behind its gap" {
+	use_sendmail
+	crontab CONTENT_TRANSFER_ENCODING=base64 "$(named job '-n seq 3200000 | base64 -w0; exit 3')"
+	pass --as-cron
+	decoded >all
+	assert_equal "$(($(grep -x '[0-9]*' all | wc -c) + $(flooded <all)))" "$(seq 3200000 | wc -c)"
 }
 
 @test "no header has a line that is too long, and each of many recipients is named" {

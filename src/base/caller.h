@@ -6,6 +6,7 @@
 struct caller {
 	unsigned closed_fds;	    /* bit N: descriptor N (0-2) was closed */
 	const char *chain;	    /* NETFLOCK_CHAIN, or "" */
+	const char *home;	    /* HOME or NULL */
 	const char *login;	    /* LOGNAME, USER or NULL */
 	const char *search;	    /* PATH or NULL */
 	const char *notify;	    /* NOTIFY_SOCKET or NULL */

@@ -21,6 +21,7 @@ read_caller(unsigned closed_fds)
 
 	return (struct caller){ .closed_fds = closed_fds,
 		.chain = chain != NULL ? chain : "",
+		.home = options_variable("HOME"),
 		.login = login != NULL ? login : options_variable("USER"),
 		.search = options_variable("PATH"),
 		.notify = options_variable("NOTIFY_SOCKET"),

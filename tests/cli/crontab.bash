@@ -10,6 +10,7 @@ setup() { crontab_setup; }
 crontab_setup() {
 	schedule_setup
 	cd "$BATS_TEST_TMPDIR" || return
+	export HOME=$PWD # as under cron
 	FILE=shop.cron LINK=$PWD/link
 	mkfifo gate
 	# "./note WORD" records a start with its due time.

@@ -187,6 +187,54 @@ end_slow_run() {
 	ls plain named
 }
 
+rerun() { "$@" "$NETFLOCK" --crontab "$FILE" --as-cron --rerun shop/job; }
+
+@test "a rerun runs in the user's home, as under cron, and netflock's own paths keep their meaning" {
+	local line directory
+	mkdir -p home/below
+	echo 'ttl = 1m' >config
+	while IFS='|' read -r line directory; do
+		crontab "$line" '# netflock: job' '* * * * * pwd'
+		run -0 --separate-stderr rerun env HOME="$PWD/home" NETFLOCK_CONFIG=config
+		assert_equal "$output" "$PWD/$directory" "$line"
+	done <<-'EOF'
+		|home
+		HOME=""|home
+		HOME=below|home/below
+	EOF
+	assert_equal "$(HOME=$PWD/home netflock --crontab "$FILE" --rerun shop/job)" "$PWD" 'without --as-cron'
+}
+
+@test "a rerun whose home is missing claims nothing" {
+	crontab '# netflock: job' "* * * * * $PWD/note job"
+	run -126 --separate-stderr rerun env HOME="$PWD/gone"
+	assert_matches "$stderr" "cannot run in HOME '$PWD/gone': No such file"
+	has_starts 0
+	quiet_cron_pass
+	has_starts 1
+}
+
+@test "a rerun does not use another user's HOME that sudo has kept" {
+	needs_root
+	needs_namespaces
+	local callers
+	mkdir own alice
+	chown 1234 alice
+	printf '%s\n' "root:x:0:0::$PWD/own:" "alice:x:1234:0::$PWD/alice:" >passwd
+	with_passwd() { unshare --mount sh -c 'mount --bind passwd /etc/passwd && exec env "$@"' - "$@"; }
+	crontab '# netflock: job' '* * * * * echo "$PWD" ~'
+	for callers in "HOME=$PWD/alice/" -uHOME; do
+		assert_equal "$(rerun with_passwd "$callers")" "$PWD/own $PWD/own" "$callers"
+	done
+}
+
+@test "in the container of a loop, a rerun stays in its directory" {
+	needs_namespaces
+	crontab '# netflock: job' '* * * * * pwd'
+	in_container() { HOME=/ unshare --pid --fork --mount-proc sh -c '"$@"; exit' "$@"; }
+	assert_equal "$(rerun in_container --loop) $(rerun in_container init)" "$PWD /"
+}
+
 @test "a job whose HOME is missing runs nowhere else, and raises an alarm" {
 	crontab "HOME=$PWD/gone" "* * * * * $PWD/note job"
 	cron_pass

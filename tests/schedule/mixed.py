@@ -6,7 +6,7 @@
 usage: mixed.py [--long] [--verbose] [FLEET]... [SEED]...     (as root, or through tests/run)
 
 The operator uses each version of the fleet, also for unrelated commands and for checks.
-FLEET is a key of FLEETS, and the default is all of them.
+FLEET is a key of FLEETS or "zones", and the default is all of them.
 Without --long, which no tier uses, a large fleet has only one day.
 """
 
@@ -23,6 +23,7 @@ from hosts import CRONTAB, NETFLOCK, RELEASED  # noqa: E402
 from model import DAY, MINUTE  # noqa: E402
 from month import DEFAULT_SEED, Month, check_situations, spans  # noqa: E402
 from oracle import SITUATIONS  # noqa: E402
+from periods import DAILY, FREQUENT, WEEK, Zones, draw_plans  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
 CURRENT, OLD = "this build", "the last release"
@@ -99,13 +100,23 @@ class MixedMonth(Month):
             self.starters.add(host)
 
 
+def check_zones(tap, seed, long):
+    for form, times in itertools.product(("--schedule", "--crontab"), (DAILY, FREQUENT)):
+        with Zones(form, times, programs=(NETFLOCK, RELEASED, NETFLOCK)) as zones:
+            faults = zones.play(draw_plans(seed, 35) if long else WEEK)
+        tap.check(not faults, f"'{times}' with {form} in several zones, seed {seed}: no period is lost", faults)
+
+
 def main(words):
     tap, long = Tap(limit=20), "--long" in words
-    seeds, names = [word for word in words if word.isdigit()], [word for word in words if word in FLEETS]
+    seeds, names = [word for word in words if word.isdigit()], [word for word in words if word in (*FLEETS, "zones")]
     if set(words) - {"--long", "--verbose", *seeds, *names}:
         sys.exit(f"{__doc__}\nThe fleets are: {' '.join(FLEETS)}")
     _, zone, begin, end = spans(long)[0]
-    for seed, name in itertools.product(seeds or [DEFAULT_SEED], names or FLEETS):
+    for seed, name in itertools.product(seeds or [DEFAULT_SEED], names or (*FLEETS, "zones")):
+        if name == "zones":
+            check_zones(tap, seed, long)
+            continue
         began, fleet = time.monotonic(), FLEETS[name]
         with MixedMonth(fleet, (zone, begin, end if long else begin + fleet.days * DAY), f"{seed} {name}") as month:
             faults = month.play()

@@ -3,12 +3,14 @@
 # suite: tier=full area=crontab early limit=1200 plain-only namespaces long='--long $SEED'
 """Three hosts run one crontab through a seeded month of incidents, and oracle.py judges the result.  Prints TAP.
 
-usage: month.py [--long] [--verbose] [SEED]...     (as root, or through tests/run)
+usage: month.py [--long] [--verbose] [PART]... [SEED]...     (as root, or through tests/run)
 
 Deployments rewrite all lines, and some are rolled back.  There are pauses, deaths, long and short outages, broken
 hosts, a supplier that is down for every host, hanging jobs, and 30 s of skew.  Hosts switch to and from --as-cron.
 They make passes only around due times.  An operator reruns jobs, and runs unrelated commands under their locks.
 Without --long, only the days of two clock changes are simulated.  --verbose prints what happens to standard error.
+
+That is the PART "incidents".  The others are "zones" and "waits" (periods.py), and "flock".  The default is all.
 """
 
 import collections
@@ -21,17 +23,16 @@ import math
 import os
 import random
 import re
-import shlex
 import subprocess
 import sys
 import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from hosts import CRON_VARIABLES, CRONTAB, FILES, NETFLOCK  # noqa: E402
-from hosts import Cron, Host, Loop, Simulation, wait_for  # noqa: E402
+from hosts import CRONTAB, FILES, NETFLOCK, Host, Loop, Passes, Simulation, wait_for  # noqa: E402
 from model import DAY, HOUR, MINUTE, Entry, clock_changes, due_times, main_loop, utc  # noqa: E402
 from oracle import GRACE, SITUATIONS, SKEW, Check, Metrics, Oracle, Run, overlaps  # noqa: E402
+from periods import DAILY, FIRST_DAY, FREQUENT, WAITS, WEEK, Waits, Zones, draw_plans  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
 JOBS = {"poll": "0-8/2 12,18 * * *", "import": "1 12,18 * * *", "report": "3,7 12,18 * * *",
@@ -54,30 +55,6 @@ PILE_MESSAGE = re.compile("piled up.*-T")
 LOSS_MESSAGE = re.compile("not checked or started|failed with status|skipped the run of")
 OTHER_VERSION_MESSAGE = "has no valid job of this name"
 SAMPLE = re.compile(r'^netflock_(\w+)\{lock="([^"]+)"(?:,result="(\w+)")?.*\} (\S+)$', re.MULTILINE)
-
-
-class Passes(Cron):
-    """Process 1 is a shell that starts each pass.  cron itself would make up for some of the skipped minutes."""
-
-    detached = 0  # the passes that only wait for hanging jobs
-
-    def next_pass(self):
-        return (self.clock // MINUTE + 1) * MINUTE + 2
-
-    def boot(self):
-        call = shlex.join(["env", *(f"{name}={value}" for name, value in self.settings.items()), *self.host.call()])
-        script = f'while {{ {{ {call}; echo "exit pass $?"; }} >>/run/events 2>&1; echo 60; }} & read -r _; do :; done'
-        self.spawn(CRON_VARIABLES, ["sh", "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-
-    def await_sleep(self, *streams):
-        stream, seconds = super().await_sleep(*streams)
-        self.detached += seconds < 0
-        return (self.process.stdout, MINUTE) if seconds < 0 else (stream, seconds)
-
-    def await_detached(self):
-        for _ in range(self.detached):
-            self.await_sleep(self.process.stdout)
-        self.detached = 0
 
 
 def job_of(name):
@@ -166,10 +143,10 @@ class Month(Simulation):
         for job in self.jobs:
             self.hosts[host].write(f"etc/{job}", FILES["etc/start"].replace("$1", job) + endings.get(job, ""))
 
-    def begin_hanging(self, job):
+    def begin_hanging(self, *jobs):
         for host, machine in self.hosts.items():
             fcntl.flock(self.gates.enter_context(open(machine.root / "run/gate", "wb")), fcntl.LOCK_EX)
-            self.set_endings(host, {job: HANG})
+            self.set_endings(host, dict.fromkeys(jobs, HANG))
 
     def note_renamed_runs(self, job):
         """Only their number matters, because all hanging runs end alike.  A former name has no schedule."""
@@ -511,6 +488,43 @@ class Control(Month):
             machine.write("etc/remind", "")
 
 
+class Takeover(Month):
+    """Two plain lines hang, and one of them calls flock.  Their host then makes no more passes, but they go on."""
+
+    jobs, skews = {"import": "0-13 12 * * *", "tick": "0-13 12 * * *"}, ((0, 0, 0),)
+
+    def __init__(self, active):
+        super().__init__("UTC", FIRST_DAY + 11 * HOUR, FIRST_DAY + 13 * HOUR, seed=0)
+        self.active = active
+        for name, machine in self.hosts.items():
+            machine.host = dataclasses.replace(machine.host, as_cron=True)
+            if name != active:
+                machine.kill()  # until the window begins
+
+    def crontab(self, release):
+        """If flock finds its file locked, the line still reports its start."""
+        return (f"{self.jobs['import']} flock -n /run/import.lock sh /etc/import || sh /etc/start import\n"
+                f"{self.jobs['tick']} sh /etc/tick\n")
+
+    def act_by_hand(self):
+        pass
+
+    def stop_passes(self):
+        self.hosts[self.active].clock = math.inf
+
+    def plan_incidents(self, window):
+        """The line starts twice beside its own run.  The skips on the next host outlast the grace."""
+        hang, stop, end = (FIRST_DAY + 12 * HOUR + minutes * MINUTE + 50 for minutes in (0, 3, 11))
+        self.plan(hang, self.begin_hanging, *self.jobs)
+        for host in self.names:
+            self.plan(hang + MINUTE, self.set_endings, host, {})
+        self.plan(stop, self.stop_passes)
+        for job in self.jobs:
+            self.plan(end, self.end_hanging, job)
+        self.oracle.downtimes[self.active].append(range(stop, window.stop))
+        self.oracle.jobs["import"].skips.append(range(stop, end))
+
+
 def spans(long):
     """Return a name, a zone, and the first and last time for each simulation."""
     if long:
@@ -532,9 +546,8 @@ def check_control(tap):
     tap.check(not unreported, "the control: the oracle reports each kind of fault", sorted(unreported))
 
 
-def main(words):
-    tap, seeds = Tap(limit=20), [word for word in words if not word.startswith("--")] or [DEFAULT_SEED]
-    long, seen = "--long" in words, collections.Counter()
+def check_incidents(tap, seeds, long):
+    seen = collections.Counter()
     for seed, (name, zone, begin, end) in itertools.product(seeds, spans(long)):
         began = time.monotonic()
         with Month(zone, begin, end, f"{seed} {begin}", switches="spring" not in name) as month:
@@ -545,6 +558,39 @@ def main(words):
     if long or DEFAULT_SEED in seeds:
         check_situations(tap, seen, SITUATIONS)
     check_control(tap)
+
+
+def check_zones(tap, seeds, long):
+    for seed, form, times in itertools.product(seeds, ("--schedule", "--crontab"), (DAILY, FREQUENT)):
+        with Zones(form, times) as zones:
+            faults = zones.play(draw_plans(seed, 35) if long else WEEK)
+        tap.check(not faults, f"'{times}' with {form} in several zones, seed {seed}: one run for each period", faults)
+    with Zones("--schedule", DAILY, programs=["true"] * 3) as idle:
+        reported = any(fault.startswith("lost period") for fault in idle.play(WEEK[:1]))
+    tap.check(reported, "the control: the oracle reports hosts that run nothing")
+
+
+def check_waits(tap, *_):
+    for wait in WAITS:
+        with Waits() as waits:
+            faults = waits.play(wait)
+        tap.check(not faults, f"--schedule {'runs once' if wait.runs else 'skips'} behind {wait.title}", faults)
+
+
+def check_flock(tap, *_):
+    for active, form in ("a", "cron"), ("b", "--loop"):
+        with Takeover(active) as takeover:
+            faults = takeover.play()
+        tap.check(not faults, f"after a takeover from {form}, only a line with flock awaits its earlier run", faults)
+
+
+PARTS = {"incidents": check_incidents, "zones": check_zones, "waits": check_waits, "flock": check_flock}
+
+
+def main(words):
+    tap, seeds = Tap(limit=20), [word for word in words if not word.startswith("--") and word not in PARTS]
+    for part in [word for word in words if word in PARTS] or PARTS:
+        PARTS[part](tap, seeds or [DEFAULT_SEED], "--long" in words)
     return tap.finish()
 
 

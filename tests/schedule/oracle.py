@@ -12,6 +12,10 @@ netflock does not report two kinds of loss if a later due time starts within the
   - "without a host": no host completed a pass while the due time could start.
   - "quiet overrun": the previous run still held the lock, under a pass from cron without --as-cron.
 
+A line with flock must not start while its run goes on on another host.  Those due times are skipped without an alarm.
+
+period_faults() judges one job whose hosts are in several time zones: each period has exactly one run.
+
 A host whose runs only fail must pass the jobs on, and one with successes must keep them.
 
 The oracle knows nothing of rosters, active hosts or versions of the file: a deployment excuses no loss and no alarm.
@@ -23,6 +27,7 @@ import collections
 import dataclasses
 import itertools
 import math
+import re
 
 from model import MINUTE, utc
 
@@ -32,6 +37,7 @@ PASS_SECONDS = MINUTE  # the longest wait of a standby
 LIFE = 5 * MINUTE  # for which a dead host may have seemed to be up at the last hand-over
 PILE_MAX = 60  # runs that may hang without an alarm
 FAILURES_MAX = 3  # since the last minute with a success, after which a host hands over
+ZONE_WARNING = re.compile("time zone|the schedule is now")
 
 
 # The situations in which the verdict of a check depends on the rules for runs.
@@ -44,11 +50,34 @@ SITUATIONS = {PLAIN_FAILURE, FALSE_REPAIR, FALSE_FAILURE, REPAIR, FAILED_RERUN}
 
 # ALARMS: the sorted names of the unhealthy jobs.  METRICS: those of each job.  OLD: from the last release.
 Check = collections.namedtuple("Check", "time status alarms metrics old")
+# PERIODS: each needs one run.  DUES: those of the starts.  CLOCKS: one value for each set of due times that a host has.
+# COEXIST: hosts with different due times are up at the CHECK, which is a CompletedProcess.
+Day = collections.namedtuple("Day", "periods dues complaints clocks coexist check")
 Metrics = collections.namedtuple("Metrics", "failed successes failures last_success")
 
 
 def overlaps(periods, begin, end):
     return any(period.start <= end and begin < period.stop for period in periods)
+
+
+def period_faults(days, has_old):
+    """With HAS_OLD, a host has the last release, which runs the job for its own due time too, and warns more."""
+    for number, day in enumerate(days):
+        when = utc(day.periods[0].start)
+        for period in day.periods:
+            dues = [due for due in day.dues if due in period]
+            if not dues:
+                yield f"lost period: {utc(period.start)}"
+            elif len(dues) > (len(set(dues)) if has_old else 1):
+                yield f"repeated period: runs for {list(map(utc, dues))}"
+        # A host counts until it has missed its next call.
+        agree = len(set().union(*(each.clocks for each in days[max(number - 2, 0):number + 1]))) == 1
+        if day.coexist and day.check.returncode != 1:
+            yield f"missing alarm: the zones differ at {when}"
+        if agree and not has_old and day.check.returncode != 0:
+            yield f"false alarm: {day.check.stdout} at {when}"
+        yield from (f"false complaint: {text}" for text in day.complaints
+                    if agree and not has_old or not ZONE_WARNING.search(text))
 
 
 @dataclasses.dataclass
@@ -77,6 +106,7 @@ class JobRecord:
     by_hand: list = dataclasses.field(default_factory=list)  # reruns and unrelated commands
     pauses: list = dataclasses.field(default_factory=list)
     blocks: list = dataclasses.field(default_factory=list)  # the periods in which a hanging run excludes the next
+    skips: list = dataclasses.field(default_factory=list)  # those in which its flock is held on another host
     reports: list = dataclasses.field(default_factory=list)  # when messages said that it had failed or not started
     pile_warnings: list = dataclasses.field(default_factory=list)  # their times
 
@@ -90,9 +120,10 @@ class JobRecord:
         return sum(last_end < start.time < now for start in self.starts) > PILE_MAX
 
     def is_excused(self, due):
-        """rules.md: a pause"""
-        return any(due in pause or due < pause.start <= due + GRACE and any(later in pause for later in self.dues)
-                   for pause in self.pauses)
+        """By a skip, or a pause (rules.md: a pause)."""
+        return overlaps(self.skips, due, due) or any(
+            due in pause or due < pause.start <= due + GRACE and any(later in pause for later in self.dues)
+            for pause in self.pauses)
 
     def ended(self, now):
         """The runs that have ended, in that order."""
@@ -174,6 +205,8 @@ class Oracle:
             paused = any(start.due in pause and start.time >= pause.start for pause in job.pauses)
             if start.due not in job.dues or not timely or paused:
                 yield f"unwanted start: {name} for {utc(start.due)} at {utc(start.time)}"
+            if overlaps(job.skips, start.time, start.time):
+                yield f"overlap: {name} starts on {start.host} at {utc(start.time)}"
 
     def outcome(self, name, due):
         job = self.jobs[name]
@@ -185,6 +218,8 @@ class Oracle:
             return "shown"
         if not start and overlaps(job.pauses, due, period[-1]):
             return "paused"
+        if not start and overlaps(job.skips, due, due):
+            return "skipped"
         if any(when in period for when in job.reports):
             return "reported"
         resumed = min((later.time for later in job.starts if later.due > due), default=math.inf)

@@ -216,12 +216,20 @@ struct session_batch {
 	const struct script *script; /* or NULL: ARGV has commands */
 	size_t nkeys, argc;	 /* of each */
 	const char *const *argv; /* COUNT times ARGC words */
+	const struct session_request *requests; /* or these instead of the above */
 	size_t count;
+	int64_t reply_ns; /* unless 0, each reply gives the next that long */
 	void (*each)(void *arg, size_t i, struct reply *reply);
 	void *arg;
 };
 enum result session_many(struct session *s,
     const struct session_batch *batch, int64_t deadline, struct failure *f);
+/*
+ * Whether the latest REPLY to a SESSION_ASK denies a permission.  F then says
+ * what it would after a SESSION_CALL.
+ */
+bool session_is_refusal(
+    const struct session *s, const struct reply *reply, struct failure *f);
 
 /*
  * The next message that has arrived, without waiting: 1 and TEXT (cut to

@@ -336,3 +336,14 @@ session_judge(const struct session *s, const char *text,
 		url_add_hint(f, url->login.hint);
 	return v;
 }
+
+bool
+session_is_refusal(
+    const struct session *s, const struct reply *reply, struct failure *f)
+{
+	/* After a refused optional login, a call would report that instead. */
+	return reply_kind(reply) == REPLY_ERROR &&
+	       s->optional.refusal == RESULT_OK &&
+	       session_judge(s, reply_text(reply), TOPIC_REQUEST, f).result ==
+		   RESULT_REFUSED;
+}

@@ -128,6 +128,7 @@ struct session {
 	int64_t resume_at; /* the end of PHASE_YIELD */
 	int64_t yield_limit; /* the latest end of a yield; 0: none has begun */
 	size_t awaited;	  /* replies to it that have not come */
+	const struct session_batch *batch; /* it has them, if they are several */
 	int64_t began;	  /* for "within 2s"; 0 before the first request */
 	int64_t deadline; /* of the question */
 	int64_t attempt_ends; /* until when a server that was found answers */

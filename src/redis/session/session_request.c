@@ -25,6 +25,18 @@
 /* ------------------------------------------------------------------ */
 /* The phases of a request.  Each gives RESULT_OK to go on with s->phase. */
 
+static struct session_request
+request_at(const struct session_batch *b, size_t i)
+{
+	if (b->requests != NULL)
+		return b->requests[i];
+	return (struct session_request){ .kind = b->kind,
+		.script = b->script,
+		.nkeys = b->nkeys,
+		.argc = b->argc,
+		.argv = b->argv + i * b->argc };
+}
+
 static enum result
 ask(struct session *s, enum session_question question)
 {
@@ -41,9 +53,10 @@ ask(struct session *s, enum session_question question)
 	if (question != QUESTION_REQUEST || s->probed)
 		s->awaited = 1;
 	session_greet_node(s);
-	for (size_t i = 0; i < s->awaited; i++) {
-		session_put(s, &q, question != QUESTION_REQUEST);
-		q.argv += q.argc;
+	session_put(s, &q, question != QUESTION_REQUEST);
+	for (size_t left = s->awaited; left > 1; left--) {
+		q = request_at(s->batch, s->batch->count - left + 1);
+		session_put(s, &q, false);
 	}
 	s->question = question;
 	s->phase = PHASE_SEND;
@@ -403,8 +416,6 @@ hear(struct session *s, struct reply **reply)
 		session_restart_note(s, *reply);
 	if (--s->awaited == 0)
 		s->phase = PHASE_NONE;
-	else
-		s->request.argv += s->request.argc;
 	if (kind == SESSION_GOODBYE)
 		return RESULT_OK;
 	session_optional_check(s, *reply);
@@ -582,17 +593,15 @@ enum result
 session_many(struct session *s, const struct session_batch *b,
     int64_t deadline, struct failure *f)
 {
-	struct session_request q = { .kind = b->kind,
-		.script = b->script,
-		.nkeys = b->nkeys,
-		.argc = b->argc,
-		.argv = b->argv,
-		.deadline = deadline };
 	enum result r = RESULT_OK;
 
+	s->batch = b;
 	for (size_t i = 0; i < b->count && r == RESULT_OK; i++) {
+		struct session_request q = request_at(b, i);
 		struct reply *reply;
 
+		q.deadline = i > 0 && b->reply_ns > 0
+		    ? deadline_now() + b->reply_ns : deadline;
 		/*
 		 * The first goes alone: it greets a new connection, and teaches
 		 * the server the script.
@@ -600,7 +609,10 @@ session_many(struct session *s, const struct session_batch *b,
 		if (i < 2) {
 			session_begin(s, &q);
 			s->awaited = i == 0 ? 1 : b->count - 1;
-			q.argv += q.argc;
+		} else {
+			s->request = q;
+			if (b->reply_ns > 0)
+				s->deadline = q.deadline;
 		}
 		r = wait_for(s, &reply, f);
 		if (r == RESULT_OK)
@@ -608,6 +620,7 @@ session_many(struct session *s, const struct session_batch *b,
 		else
 			reply_free(reply);
 	}
+	s->batch = NULL;
 	/* Replies may still come: nothing else must take them for its own. */
 	if (r != RESULT_OK)
 		session_close(s);

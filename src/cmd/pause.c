@@ -22,6 +22,7 @@ struct pausing {
 	struct selection jobs;
 	size_t selected; /* the jobs after these come from rosters */
 	struct operator_pause request;
+	struct roster_request roster_request;
 	struct text out;
 	struct suggest unknown;
 	int status;	  /* the worst so far */
@@ -40,7 +41,6 @@ put_paused(struct text *out, const struct view *v)
 {
 	const struct snapshot *lock = v->lock;
 
-	text_put(out, "paused");
 	if (lock->schedule.pause.current) {
 		text_put(out, " ");
 		health_pause(out, &lock->schedule.pause);
@@ -54,52 +54,54 @@ put_paused(struct text *out, const struct view *v)
 }
 
 static void
-put_resumed(struct text *out, const struct view *v, bool was_paused)
+put_resumed(struct text *out, const struct view *v)
 {
-	text_put(out, was_paused ? "resumed" : "was not paused");
 	if (v->lock->schedule.next_due < 0)
 		return;
 	text_put(out, "; next due ");
 	health_next_due(out, v);
 }
 
-/* Call this after the pause, so that no run can start unseen. */
-static int
-report_job(struct pausing *p, const struct operator_pause *request)
+static const char *
+outcome(const struct operator_pause *request)
 {
-	struct failure f = { .status = STATUS_INTERNAL };
+	if (request->ms > 0)
+		return "paused";
+	return request->was_paused ? "resumed" : "was not paused";
+}
+
+/* Call this after the pause, so that no run can start unseen. */
+static bool
+report_job(
+    struct pausing *p, const struct operator_pause *request, struct failure *f)
+{
 	struct snapshot lock;
 	struct view v;
 
-	if (operator_inspect(p->jobs.server, request->name, 0, &lock, &f) !=
+	if (operator_inspect(p->jobs.server, request->name, 0, &lock, f) !=
 	    RESULT_OK)
-		return cmd_fail(request->name, &f);
+		return false;
 	v = view_of(&lock);
-	PRINT(&p->out, AS_NAME(&lock), ": ");
+	PRINT(&p->out, AS_NAME(&lock), ": ", outcome(request));
 	if (request->ms > 0)
 		put_paused(&p->out, &v);
 	else
-		put_resumed(&p->out, &v, request->was_paused);
+		put_resumed(&p->out, &v);
 	text_put(&p->out, "\n");
 	snapshot_free(&lock);
-	return STATUS_OK;
+	return true;
 }
 
 /* Pause or resume the roster of NAME, if there is one, and select its jobs. */
 static int
 pause_crontab(struct pausing *p, const char *name)
 {
-	char by[1024]; /* as much as the pause of a job can store */
-	const struct roster_request request = {
-		.operation = ROSTER_PAUSE, .ms = p->request.ms, .text = by
-	};
 	struct failure f = { .status = STATUS_INTERNAL };
 	struct roster roster = { .name = name };
 	int status;
 
-	snprintf(by, sizeof(by), "%s\n%s", p->request.by,
-	    p->request.why != NULL ? p->request.why : "");
-	if (operator_roster(p->jobs.server, &request, &roster, &f) == RESULT_OK)
+	if (operator_roster(p->jobs.server, &p->roster_request, &roster, &f) ==
+	    RESULT_OK)
 		status = selection_add_crontab(&p->jobs, &roster);
 	else
 		status = cmd_fail(name, &f);
@@ -119,8 +121,15 @@ pause_name(struct pausing *p, size_t index)
 
 	request.name = name;
 	answered = operator_pause(p->jobs.server, &request, &f) == RESULT_OK;
+	if (answered && request.scheduled && report_job(p, &request, &f))
+		return STATUS_OK;
+	/* A batch may have changed jobs beyond the failure. */
+	if (p->server_lost && request.scheduled)
+		PRINT(&p->out, AS_TEXT(name), ": ", outcome(&request), "\n");
+	if (p->server_lost)
+		return STATUS_UNAVAILABLE;
 	if (answered && request.scheduled)
-		return report_job(p, &request);
+		return cmd_fail(name, &f);
 	if (index >= p->selected)
 		return answered ? STATUS_OK : cmd_fail(name, &f);
 	if (!answered)
@@ -142,9 +151,21 @@ pause_name(struct pausing *p, size_t index)
 static void
 record_status(struct pausing *p, int status)
 {
-	p->server_lost = status == STATUS_UNAVAILABLE;
+	p->server_lost |= status == STATUS_UNAVAILABLE;
 	if (status > p->status)
 		p->status = status;
+}
+
+static void
+queue_name(struct pausing *p, const char *name)
+{
+	const struct roster_request read = { .operation = ROSTER_READ };
+	struct operator_pause request = p->request;
+
+	request.name = name;
+	operator_queue_pause(p->jobs.server, request);
+	operator_queue_inspect(p->jobs.server, name, 0);
+	operator_queue_roster(p->jobs.server, &read, name);
 }
 
 /*
@@ -158,11 +179,23 @@ pause_all(struct pausing *p, bool quiet)
 	int status = STATUS_OK;
 
 	p->selected = p->jobs.count;
+	for (size_t at = 0; at < crontabs->len;
+	    at += strlen(crontabs->data + at) + 1)
+		operator_queue_roster(
+		    p->jobs.server, &p->roster_request, crontabs->data + at);
 	for (size_t at = 0; at < crontabs->len && !p->server_lost;
 	    at += strlen(crontabs->data + at) + 1)
 		record_status(p, pause_crontab(p, crontabs->data + at));
-	for (size_t i = 0; i < p->jobs.count && !p->server_lost; i++)
+	for (size_t i = 0, queued = 0; i < p->jobs.count; i++) {
+		if (p->server_lost && !operator_go_offline(p->jobs.server))
+			break;
+		/* The name of a crontab appends its jobs. */
+		if (i == queued)
+			while (queued < p->jobs.count)
+				queue_name(p, p->jobs.names[queued++]);
 		record_status(p, pause_name(p, i));
+	}
+	operator_dequeue(p->jobs.server, NULL);
 	if (!quiet && print_out(&p->out, &status) == -1)
 		record_status(p, status);
 	text_free(&p->out);
@@ -173,7 +206,7 @@ int
 cmd_pause(const struct options *o)
 {
 	const struct query query = query_of(o);
-	char by[200];
+	char by[200], text[1024]; /* as much as the pause of a job can store */
 	/* With --resume the duration is 0. */
 	const struct operator_pause request = { .ms = options_number(
 						    o, OPTION_PAUSE),
@@ -182,12 +215,17 @@ cmd_pause(const struct options *o)
 	struct operator server;
 	struct pausing p = { .connection = query.server,
 		.request = request,
+		.roster_request = { .operation = ROSTER_PAUSE,
+		    .ms = request.ms,
+		    .text = text },
 		.unknown = suggest_begin(&query),
 		.jobs = { .server = &server,
 		    .wanted = may_be_scheduled,
 		    .unknown = &p.unknown } };
 	int status;
 
+	snprintf(text, sizeof(text), "%s\n%s", by,
+	    request.why != NULL ? request.why : "");
 	cmd_ignore_write_signals();
 	status = query_open(&server, &query);
 	if (status == STATUS_OK)

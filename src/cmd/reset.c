@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <string.h>
 
 #include "base/error/failure.h"
 #include "base/message.h"
@@ -11,6 +12,7 @@
 #include "cmd/health/view.h"
 #include "cmd/hints/busy_jobs.h"
 #include "cmd/hints/suggest.h"
+#include "lock/roster.h"
 #include "options/options.h"
 
 static bool
@@ -25,6 +27,7 @@ has_token(
 struct reset {
 	struct revoke revoke;
 	bool retire;
+	bool has_changed; /* a lock has been reset */
 	const char *const *names; /* the operands, or the matching jobs */
 	size_t name_count;
 	struct suggest unknown;
@@ -72,18 +75,52 @@ say_not_held(struct reset *reset, const struct snapshot *lock)
 	return CMD_NO;
 }
 
+/*
+ * A batch may have read NAME before an earlier reset took it from its holder,
+ * or let one of its waiters in.
+ */
+static enum result
+inspect(struct reset *reset, const char *name, struct snapshot *lock,
+    struct failure *f)
+{
+	struct operator *server = &reset->revoke.server;
+	enum result result;
+
+	if (seen_has(reset->revoke.also_lost, name, strlen(name)))
+		operator_dequeue(server, name);
+	result = operator_inspect(server, name, 0, lock, f);
+	if (result != RESULT_OK || !reset->has_changed || lock->waiting == 0)
+		return result;
+	snapshot_free(lock);
+	operator_dequeue(server, name);
+	return operator_inspect(server, name, 0, lock, f);
+}
+
 /* A live holder that the server has forgotten would otherwise come back. */
 static enum result
-inspect_or_recall(struct operator *server, const char *name,
-    struct snapshot *lock, struct failure *f)
+inspect_or_recall(struct reset *reset, const char *name, struct snapshot *lock,
+    struct failure *f)
 {
-	enum result result = operator_inspect(server, name, 0, lock, f);
+	struct operator *server = &reset->revoke.server;
+	enum result result = inspect(reset, name, lock, f);
 
 	if (result != RESULT_OK || lock->holder_count > 0 ||
 	    !operator_recall(server, name))
 		return result;
 	snapshot_free(lock);
 	return operator_inspect(server, name, 0, lock, f);
+}
+
+/* The calls of reset_name() for a free lock.  Holders are reset one by one. */
+static void
+queue_reset(struct operator *server, const char *name)
+{
+	const struct roster_request read = { .operation = ROSTER_READ_NAMES };
+
+	operator_queue_inspect(server, name, 0);
+	operator_queue_recall(server, name);
+	operator_queue_inspect(server, name, 0);
+	operator_queue_roster(server, &read, name);
 }
 
 /* Returns the exit status for this name; F has it, too, if the server failed. */
@@ -95,7 +132,7 @@ reset_name(struct reset *reset, const char *name, struct failure *f)
 	int status = STATUS_OK;
 	enum result result = RESULT_OK;
 
-	if (inspect_or_recall(&r->server, name, &lock, f) != RESULT_OK) {
+	if (inspect_or_recall(reset, name, &lock, f) != RESULT_OK) {
 		/* An ACL for the jobs of a crontab does not cover its name. */
 		if (f->status != STATUS_REFUSED || !report_crontab(reset, name))
 			return f->status;
@@ -104,6 +141,7 @@ reset_name(struct reset *reset, const char *name, struct failure *f)
 	}
 	if (lock.bad_key.len == 0)
 		result = revoke_lock(r, &lock, f);
+	reset->has_changed |= r->taken > 0 || r->sent_home > 0;
 	if (lock.bad_key.len > 0) {
 		status = cmd_refuse_key(
 		    name, lock.bad_key, lock.bad_type, "lock");
@@ -142,27 +180,36 @@ retire_name(struct reset *reset, const char *name, struct failure *f)
 }
 
 static int
-each_name(struct reset *reset,
+each_name(struct reset *reset, void (*queue)(struct operator *, const char *),
     int (*act)(struct reset *, const char *, struct failure *),
     struct failure *f)
 {
 	struct revoke *r = &reset->revoke;
 	int worst = STATUS_OK, status;
+	bool has_failed = false;
 
+	for (size_t i = 0; i < reset->name_count; i++)
+		queue(&r->server, reset->names[i]);
 	for (size_t i = 0; i < reset->name_count; i++) {
 		status = act(reset, reset->names[i], f);
 		if (r->query->quiet)
 			text_empty(&r->out);
 		if (print_out(&r->out, &worst) == -1)
-			return worst;
+			break;
+		if (has_failed)
+			continue;
 		if (status > worst)
 			worst = status;
 		/* The server failed, and would for the other names, too. */
-		if (status != STATUS_OK && status == f->status) {
-			cmd_fail(reset->names[i], f);
+		has_failed = status != STATUS_OK && status == f->status;
+		if (!has_failed)
+			continue;
+		cmd_fail(reset->names[i], f);
+		/* Go on only to name the jobs that a batch has retired. */
+		if (act != retire_name || !operator_go_offline(&r->server))
 			break;
-		}
 	}
+	operator_dequeue(&r->server, NULL);
 	return worst;
 }
 
@@ -200,13 +247,14 @@ cmd_reset(const struct options *o)
 	}
 	if (status == STATUS_OK) {
 		r->server.token = query.token;
-		status = each_name(&reset, reset_name, &f);
+		status = each_name(&reset, queue_reset, reset_name, &f);
 		waited = revoke_wait(r);
 		status = waited > status ? waited : status;
 	}
 	/* After the wait, since the stopped run would be recorded again. */
 	if (status == STATUS_OK && reset.retire)
-		status = each_name(&reset, retire_name, &f);
+		status =
+		    each_name(&reset, operator_queue_retire, retire_name, &f);
 	suggest_finish(&reset.unknown, &r->server);
 	selection_free(&jobs);
 	revoke_end(r);

@@ -228,6 +228,8 @@ walk(struct sweep *s, bool (*found)(void *, const struct snapshot *))
 	s->progress_at = isatty(STDERR_FILENO) ? deadline_now() + PROGRESS_AFTER
 					       : DEADLINE_NEVER;
 	result = operator_list(&s->walker, &w, &s->f);
+	if (result == RESULT_OK)
+		revoke_count_waiters(&s->revoke);
 	hide_progress(s);
 	return s->result != RESULT_OK ? s->result : result;
 }

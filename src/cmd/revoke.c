@@ -341,6 +341,34 @@ count_waiters(struct revoke *r, const char *name)
 	snapshot_free(&lock);
 }
 
+/* A dry run changes nothing, so revoke_count_waiters() can read them together. */
+static void
+count_waiters_soon(struct revoke *r, const char *name)
+{
+	if (r->terms.dry_run)
+		text_add(&r->uncounted, name, strlen(name) + 1);
+	else
+		count_waiters(r, name);
+}
+
+void
+revoke_count_waiters(struct revoke *r)
+{
+	const struct text *names = &r->uncounted;
+	size_t len = names->failed ? 0 : names->len;
+
+	r->outlook->has_hidden |= names->failed;
+	r->server.summaries = true;
+	for (size_t at = 0; at < len; at += strlen(names->data + at) + 1)
+		operator_queue_inspect(
+		    &r->server, names->data + at, REVOKE_WAITERS);
+	r->server.summaries = false;
+	for (size_t at = 0; at < len; at += strlen(names->data + at) + 1)
+		count_waiters(r, names->data + at);
+	operator_dequeue(&r->server, NULL);
+	text_empty(&r->uncounted);
+}
+
 /* H is about to lose its other locks too, so their waiters are next. */
 static enum result
 prepare_others(struct revoke *r, const struct snapshot *lock,
@@ -363,7 +391,7 @@ prepare_others(struct revoke *r, const struct snapshot *lock,
 		if (result != RESULT_OK)
 			return result;
 		if (r->outlook != NULL)
-			count_waiters(r, name);
+			count_waiters_soon(r, name);
 	}
 	return RESULT_OK;
 }
@@ -396,7 +424,7 @@ note_waiters(struct revoke *r, const struct snapshot *lock)
 		return;
 	/* A walk does not show whether the job is paused. */
 	if (!r->terms.waiters && lock->waiting > 0 && has_pauses)
-		count_waiters(r, lock->name);
+		count_waiters_soon(r, lock->name);
 	else
 		outlook_add_waiters(r->outlook, lock, r->terms.waiters);
 }
@@ -496,6 +524,7 @@ revoke_end(struct revoke *r)
 	operator_close(&r->server);
 	seen_free(r->also_lost);
 	text_free(&r->losers);
+	text_free(&r->uncounted);
 	text_free(&r->out);
 }
 

@@ -54,6 +54,7 @@ struct revoke {
 	/* For revoke_wait(): name, token and id of each holder, each with a
 	 * NUL. */
 	struct text losers;
+	struct text uncounted; /* for revoke_count_waiters(); each with a NUL */
 	bool unstopped; /* a holder lost its lock, but its end cannot be seen */
 	/* Names of other locks that these holders lost, too; exact. */
 	struct seen *also_lost;
@@ -74,6 +75,8 @@ void revoke_end(struct revoke *r);
  */
 enum result revoke_lock(
     struct revoke *r, const struct snapshot *lock, struct failure *f);
+/* After dry runs of revoke_lock(): complete the outlook's waiters. */
+void revoke_count_waiters(struct revoke *r);
 
 /*
  * With --wait: until all that lost a lock have ended.  Returns the exit status,

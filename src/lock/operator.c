@@ -11,6 +11,7 @@
 #include "base/text/seen.h"
 #include "lock/aliases.h"
 #include "lock/backend.h"
+#include "lock/roster.h"
 #include "redis/topology/nodes.h"
 #include "redis/session/session.h"
 #include "redis/url/addresses.h"
@@ -27,6 +28,7 @@ operator_open(struct operator *a, const struct session_settings *settings,
 {
 	a->answered = false;
 	a->unreachable = (struct text){ 0 };
+	a->pipeline = (struct pipeline){ 0 };
 	a->url = settings->url;
 	a->prefix = settings->prefix;
 	a->connect_ns = settings->connect_ns;
@@ -56,6 +58,7 @@ operator_close(struct operator *a)
 	session_free(a->session);
 	a->session = NULL;
 	text_free(&a->unreachable);
+	operator_dequeue(a, NULL);
 	free(a->aliases);
 	a->aliases = NULL;
 	a->alias_count = 0;
@@ -246,6 +249,7 @@ operator_reset(
 
 	while (must_ask(a, &result)) {
 		result = reset(a, removal, f);
+		before |= removal->retire && a->pipeline.was_lost;
 		/* It is gone: the request before may well have done that. */
 		if (result == RESULT_OK && before && removal->count == 0)
 			removal->count = 1;
@@ -274,6 +278,65 @@ operator_roster(struct operator *a, const struct roster_request *q,
 	while (must_ask(a, &result))
 		result = a->backend->operator->roster(a, q, roster, f);
 	return result;
+}
+
+/* The backend makes its first request as usual, and the pipeline keeps it. */
+#define QUEUE(a, call, ...)                                            \
+	do {                                                           \
+		const struct lock_operator *o = (a)->backend->operator; \
+                                                                       \
+		(a)->pipeline.is_queueing = true;                      \
+		if (o->pipelines && o->call != NULL)                   \
+			(void)o->call(a, __VA_ARGS__);                 \
+		(a)->pipeline.is_queueing = false;                     \
+	} while (0)
+
+void
+operator_queue_inspect(struct operator *a, const char *name, int waiters)
+{
+	QUEUE(a, inspect, name, waiters, NULL, NULL);
+}
+
+void
+operator_queue_recall(struct operator *a, const char *name)
+{
+	QUEUE(a, recall, name);
+}
+
+void
+operator_queue_retire(struct operator *a, const char *name)
+{
+	struct operator_removal removal = { .name = name, .retire = true };
+
+	if ((a->backend->can & LOCK_HAS_MEMORY) != 0)
+		QUEUE(a, reset, &removal, NULL);
+}
+
+void
+operator_queue_pause(struct operator *a, struct operator_pause request)
+{
+	QUEUE(a, pause, &request, NULL);
+}
+
+void
+operator_queue_roster(
+    struct operator *a, const struct roster_request *q, const char *name)
+{
+	QUEUE(a, roster, q, &(struct roster){ .name = name }, NULL);
+}
+
+bool
+operator_go_offline(struct operator *a)
+{
+	a->pipeline.is_offline = true;
+	return a->pipeline.head != NULL;
+}
+
+void
+operator_dequeue(struct operator *a, const char *name)
+{
+	a->pipeline.is_offline &= name != NULL;
+	pipeline_discard(&a->pipeline, name);
 }
 
 enum result

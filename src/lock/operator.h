@@ -18,6 +18,7 @@
 #include "base/error/failure.h"
 #include "base/error/result.h"
 #include "base/text/text.h"
+#include "lock/pipeline.h"
 #include "redis/topology/reshard.h"
 
 struct failure;
@@ -55,6 +56,7 @@ struct operator {
 	struct failure node_failure; /* of the last of them */
 	struct operator_alias *aliases; /* see operator_find_aliases() */
 	size_t alias_count;
+	struct pipeline pipeline; /* see operator_queue_inspect() */
 	/* The call under way: */
 	const char *alias_of; /* it inspects the alias of this name; or NULL */
 	int64_t start;	  /* of the time for all its requests ... */
@@ -147,6 +149,30 @@ enum result operator_roster(struct operator *a, const struct roster_request *q,
 enum result operator_enlist(
     struct operator *a, struct roster_jobs *jobs, struct failure *f);
 
+/*
+ * To make the calls above for many names in few round trips, first queue them
+ * in their order, with the same arguments and members of A.  Then make them one
+ * by one, and finally call operator_dequeue().  Queueing sends nothing, and
+ * what is queued last is expected first.
+ *
+ * A name may have calls that turn out to be unnecessary.  Its Nth call is sent
+ * ahead only once the Nth call of some name has been made.
+ */
+void operator_queue_inspect(struct operator *a, const char *name, int waiters);
+void operator_queue_recall(struct operator *a, const char *name);
+void operator_queue_retire(struct operator *a, const char *name);
+void operator_queue_pause(struct operator *a, struct operator_pause request);
+void operator_queue_roster(
+    struct operator *a, const struct roster_request *q, const char *name);
+/*
+ * Send no more until all are dequeued: a call fails unless it has been
+ * answered ahead.  After a failure, this shows what else has been changed.
+ * Returns whether any call is still queued.
+ */
+bool operator_go_offline(struct operator *a);
+/* Forget the queued calls for NAME, or all if it is NULL. */
+void operator_dequeue(struct operator *a, const char *name);
+
 /* A lease that is to end later: this very attempt's, or nobody's. */
 struct operator_extension {
 	const char *name, *token, *id;
@@ -212,6 +238,7 @@ enum result operator_list(
  * operator's deadline.
  */
 struct lock_operator {
+	bool pipelines; /* inspect, and what else is queued, use pipeline.h */
 	/* If it needs more than the one session: returns 0, or -1 (no memory). */
 	int (*open)(struct operator *, const struct session_settings *);
 	void (*close)(struct operator *);

@@ -119,20 +119,43 @@ read_channel_lock(const char *name, const struct key_peek *peek)
 	return lock;
 }
 
+/* The keys that the protocols use for one name. */
+struct keys {
+	char prefixed[NETFLOCK_KEY], native[NETFLOCK_KEY];
+	const char *all[KEY_PEEK_KEYS];
+};
+
+static const char *const *
+make_keys(struct keys *k, const struct query *q, const char *name)
+{
+	*k = (struct keys){ .all = { name, k->prefixed, k->native } };
+	snprintf(k->prefixed, sizeof(k->prefixed), "%s%s",
+	    key_kind_python_redis_lock.key, name);
+	snprintf(k->native, sizeof(k->native), "%s:{%s}", q->prefix, name);
+	return k->all;
+}
+
+void
+protocols_queue(
+    struct operator *server, const struct query *q, const char *name)
+{
+	struct keys room;
+
+	if (is_protocol(server->backend))
+		key_peek_queue(server, name, make_keys(&room, q, name));
+}
+
 struct protocols_found
 protocols_suggest(
     struct operator *server, const struct query *q, const char *name)
 {
-	char prefixed[NETFLOCK_KEY], native[NETFLOCK_KEY];
-	const char *const keys[KEY_PEEK_KEYS] = { name, prefixed, native };
+	struct keys room;
+	const char *const *keys = make_keys(&room, q, name);
 	struct key_peek peek;
 	struct protocols_found found = { 0 };
 
 	if (!is_protocol(server->backend))
 		return found;
-	snprintf(prefixed, sizeof(prefixed), "%s%s",
-	    key_kind_python_redis_lock.key, name);
-	snprintf(native, sizeof(native), "%s:{%s}", q->prefix, name);
 	peek = key_peek(server, name, keys);
 	for (size_t i = 0; i <= KEY_PEEK_KEYS; i++) {
 		struct stored_lock lock =

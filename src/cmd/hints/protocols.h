@@ -20,5 +20,8 @@ struct protocols_found {
  */
 struct protocols_found protocols_suggest(
     struct operator* server, const struct query *q, const char *name);
+/* Queue its requests, as operator_queue_inspect() does. */
+void protocols_queue(
+    struct operator* server, const struct query *q, const char *name);
 
 #endif

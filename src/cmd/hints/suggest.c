@@ -267,14 +267,24 @@ answer_free(
 }
 
 static void
-answer_each(struct suggest *s, const struct lookup *lookup,
+queue(struct suggest *request, const struct lookup *lookup, const char *name)
+{
+	const struct roster_request read = { .operation = ROSTER_READ_NAMES };
+
+	protocols_queue(lookup->server, request->query, name);
+	operator_queue_inspect(lookup->server, name, 0);
+	operator_queue_roster(lookup->server, &read, name);
+}
+
+static void
+for_each(struct suggest *s, const struct lookup *lookup,
     const struct text *names,
-    void (*give)(struct suggest *, const struct lookup *, const char *))
+    void (*act)(struct suggest *, const struct lookup *, const char *))
 {
 	for (size_t at = 0;
 	    at < names->len && !names->failed && lookup_has_time(lookup);
 	    at += strlen(names->data + at) + 1)
-		give(s, lookup, names->data + at);
+		act(s, lookup, names->data + at);
 }
 
 void
@@ -284,8 +294,11 @@ suggest_finish(struct suggest *s, struct operator *server)
 
 	if (s->names.len + s->free_names.len > 0 &&
 	    lookup_begin(&lookup, server)) {
-		answer_each(s, &lookup, &s->free_names, answer_free);
-		answer_each(s, &lookup, &s->names, answer);
+		for_each(s, &lookup, &s->free_names, queue);
+		for_each(s, &lookup, &s->free_names, answer_free);
+		for_each(s, &lookup, &s->names, queue);
+		for_each(s, &lookup, &s->names, answer);
+		operator_dequeue(server, NULL);
 		lookup_end(&lookup);
 	}
 	text_free(&s->free_names);

@@ -19,6 +19,8 @@ all_held(struct operator *server, const struct query *q)
 	struct snapshot lock;
 	bool held = true;
 
+	for (size_t i = 0; i < q->name_count; i++)
+		operator_queue_inspect(server, q->names[i], 0);
 	for (size_t i = 0; i < q->name_count; i++) {
 		if (operator_inspect(server, q->names[i], 0, &lock, &f) !=
 		    RESULT_OK)

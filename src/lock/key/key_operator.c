@@ -26,6 +26,8 @@ call(struct operator *a, struct key_request request, struct key_reply *reply,
 		return quorum_operator_call(a, &request, reply, f);
 	key_client_init(
 	    &client, a->backend->kind, a->session, a->url, a->signal_ms);
+	if (request.operation == KEY_INSPECT)
+		return key_client_inspect(&client, a, request.name, reply, f);
 	key_client_begin(&client, &request);
 	do
 		result = key_client_step(&client, reply, f);
@@ -222,12 +224,21 @@ static enum result
 visit_page(struct operator *a, struct operator_walk *walk,
     const struct reply *page, struct failure *f)
 {
+	const struct key_kind *kind = a->backend->kind;
 	const struct reply *keys = reply_at(page, 1);
+	size_t prefix = strlen(kind->key);
 	enum result result = RESULT_OK;
 
+	for (size_t i = 0; i < reply_count(keys); i++) {
+		const struct reply *key = reply_at(keys, i);
+
+		if (reply_length(key) >= prefix)
+			operator_queue_inspect(a, reply_text(key) + prefix, 0);
+	}
 	for (size_t i = 0;
 	     i < reply_count(keys) && result == RESULT_OK && !walk->done; i++)
 		result = visit(a, walk, reply_at(keys, i), f);
+	operator_dequeue(a, NULL);
 	return result;
 }
 
@@ -318,7 +329,11 @@ list_quorum(struct operator *a, struct operator_walk *walk, struct failure *f)
 }
 
 const struct lock_operator key_operator = {
-	.inspect = inspect, .reset = reset, .extend = extend, .list = list
+	.pipelines = true,
+	.inspect = inspect,
+	.reset = reset,
+	.extend = extend,
+	.list = list,
 };
 
 const struct lock_operator key_quorum_operator = {

@@ -17,7 +17,8 @@ presumed_commands(const struct operator *server)
 
 /* The caller frees the reply, which is NULL after a failure. */
 static struct reply *
-call(struct operator *server, size_t nkeys, const char **argv, size_t argc)
+call(struct operator *server, const char *name, size_t nkeys, const char **argv,
+    size_t argc)
 {
 	struct session_request request = { .script = &script_key_peek,
 		.nkeys = nkeys,
@@ -27,41 +28,67 @@ call(struct operator *server, size_t nkeys, const char **argv, size_t argc)
 	struct reply *reply;
 
 	server->deadline = deadline_now() + server->io_ns;
-	(void)walk_call(server, &request, &reply, &ignored);
+	(void)pipeline_call(server, name, &request, &reply, &ignored);
 	return reply;
 }
 
-/* VALUE is nil if KEY is on another node, which a declared key reaches. */
-static void
-read_value(struct operator *server, const char *key, const struct reply *value,
-    struct key_peek_value *out)
+static struct reply *
+ask_all(struct operator *server, const char *name,
+    const char *const keys[static KEY_PEEK_KEYS])
+{
+	const char *argv[] = { presumed_commands(server), name, keys[0],
+		keys[1], keys[2] };
+
+	return call(server, name, 0, argv, sizeof(argv) / sizeof(*argv));
+}
+
+/* A declared key reaches the node that has it. */
+static struct reply *
+ask_node(struct operator *server, const char *name, const char *key)
 {
 	const char *argv[] = { key, presumed_commands(server), "", key };
-	struct reply *again = NULL;
 
-	if (reply_kind(value) == REPLY_NIL) {
-		again = call(server, 1, argv, sizeof(argv) / sizeof(*argv));
-		value = reply_at(again, 1);
-	}
+	return call(server, name, 1, argv, sizeof(argv) / sizeof(*argv));
+}
+
+static void
+read_value(const struct reply *value, struct key_peek_value *out)
+{
 	out->len = reply_length(value) < KEY_VALUE_MAX ? reply_length(value)
 						       : KEY_VALUE_MAX;
 	memcpy(out->data, reply_text(value), out->len);
-	reply_free(again);
+}
+
+void
+key_peek_queue(struct operator *server, const char *channel,
+    const char *const keys[static KEY_PEEK_KEYS])
+{
+	server->pipeline.is_queueing = true;
+	(void)ask_all(server, channel, keys);
+	for (size_t i = 0; i < KEY_PEEK_KEYS; i++)
+		(void)ask_node(server, channel, keys[i]);
+	server->pipeline.is_queueing = false;
 }
 
 struct key_peek
 key_peek(struct operator *server, const char *channel,
     const char *const keys[static KEY_PEEK_KEYS])
 {
-	const char *argv[] = { presumed_commands(server), channel, keys[0],
-		keys[1], keys[2] };
-	struct reply *reply =
-	    call(server, 0, argv, sizeof(argv) / sizeof(*argv));
+	struct reply *reply = ask_all(server, channel, keys);
 	struct key_peek peek = { 0 };
 
-	for (size_t i = 0; i < KEY_PEEK_KEYS && reply != NULL; i++)
-		read_value(
-		    server, keys[i], reply_at(reply, 1 + i), &peek.values[i]);
+	for (size_t i = 0; i < KEY_PEEK_KEYS && reply != NULL; i++) {
+		const struct reply *value = reply_at(reply, 1 + i);
+		struct reply *again = NULL;
+
+		/* The key is on another node. */
+		if (reply_kind(value) == REPLY_NIL) {
+			again = ask_node(server, channel, keys[i]);
+			value = reply_at(again, 1);
+		}
+		read_value(value, &peek.values[i]);
+		reply_free(again);
+	}
 	peek.has_subscribers = reply_integer(reply_at(reply, 0), 0) > 0 &&
 			       !session_in_cluster(server->session);
 	peek.lacks_scan =

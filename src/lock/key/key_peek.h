@@ -27,5 +27,8 @@ struct key_peek {
  */
 struct key_peek key_peek(struct operator* server, const char *channel,
     const char *const keys[static KEY_PEEK_KEYS]);
+/* Queue the same, as operator_queue_inspect() does. */
+void key_peek_queue(struct operator* server, const char *channel,
+    const char *const keys[static KEY_PEEK_KEYS]);
 
 #endif

@@ -167,6 +167,8 @@ void session_hold(struct session *s) { s->holding = true; }
 void session_route(struct session *s, const char *key) { s->route = key; }
 void session_interrupt(struct session *s, int fd) { s->interrupt_fd = fd; }
 void session_cap(struct session *s, size_t bytes) { s->cap = bytes; }
+void session_follow_redirects(struct session *, bool) {}
+bool session_is_refusal(const struct session *, const struct reply *, struct failure *) { return false; }
 /* clang-format on */
 
 /* ------------------------------------------------------------------ */
@@ -269,6 +271,26 @@ session_call(struct session *s, const struct session_request *q,
 			fds, 1, s->interrupt_fd, session_watch(s, fds)) == -1)
 			return RESULT_INTERRUPTED;
 	return result;
+}
+
+/* For pipeline.c.  Here a batch takes a round trip for each request. */
+enum result
+session_many(struct session *s, const struct session_batch *batch,
+    int64_t deadline, struct failure *f)
+{
+	for (size_t i = 0; i < batch->count; i++) {
+		struct session_request q = batch->requests[i];
+		struct reply *reply;
+		enum result result;
+
+		q.deadline =
+		    i == 0 ? deadline : deadline_now() + batch->reply_ns;
+		result = session_call(s, &q, &reply, f);
+		if (result != RESULT_OK)
+			return result;
+		batch->each(batch->arg, i, reply);
+	}
+	return RESULT_OK;
 }
 
 int

@@ -42,24 +42,34 @@ is_draining(const struct snapshot *lock)
 	       (snapshot_is_held(lock) || lock->waiting > 0);
 }
 
+/* The watched jobs come before the draining ones. */
+static const char *
+job_name(char name[static LIMIT_NAME + 1], const struct roster *r, size_t i)
+{
+	snprintf(name, LIMIT_NAME + 1, "%s/%s", r->name,
+	    i < r->names.count ? r->names.all[i]
+			       : r->draining.all[i - r->names.count]);
+	return name;
+}
+
 enum result
 crontabs_each_job(struct operator *server, const struct roster *roster,
     const struct crontabs_visitor *visitor, struct failure *f)
 {
-	const struct lines *names = &roster->names;
+	size_t count = roster->names.count + roster->draining.count;
+	char name[LIMIT_NAME + 1];
 
 	server->summaries = true;
-	for (size_t i = 0; i < names->count + roster->draining.count; i++) {
-		bool watched = i < names->count;
-		char name[LIMIT_NAME + 1];
+	for (size_t i = 0; i < count; i++)
+		operator_queue_inspect(server, job_name(name, roster, i), 0);
+	for (size_t i = 0; i < count; i++) {
+		bool watched = i < roster->names.count;
 		struct snapshot lock;
 		enum result result;
 		struct view v;
 
-		snprintf(name, sizeof(name), "%s/%s", roster->name,
-		    watched ? names->all[i]
-			    : roster->draining.all[i - names->count]);
-		result = operator_inspect(server, name, 0, &lock, f);
+		result = operator_inspect(
+		    server, job_name(name, roster, i), 0, &lock, f);
 		if (result != RESULT_OK)
 			return result;
 		v = view_of(&lock);

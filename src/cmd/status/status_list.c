@@ -93,9 +93,13 @@ monitor_crontab(struct status_list *l, const struct roster *roster)
 static enum result
 monitor_noted_crontabs(struct status_list *l, struct failure *f)
 {
+	const struct roster_request read = { .operation = ROSTER_READ };
 	const struct text *names = &l->crontabs;
 
 	l->out->out.failed |= names->failed;
+	for (size_t at = 0; at < names->len && !names->failed;
+	     at += strlen(names->data + at) + 1)
+		operator_queue_roster(l->server, &read, names->data + at);
 	for (size_t at = 0; at < names->len && !names->failed;
 	     at += strlen(names->data + at) + 1) {
 		struct roster roster = { .name = names->data + at };
@@ -318,8 +322,14 @@ static enum result
 list_names(struct status_list *l, struct failure *f)
 {
 	const struct query *q = l->query;
+	const struct roster_request read = { .operation = ROSTER_READ_NAMES };
 	enum result result = RESULT_OK;
 
+	l->server->summaries = true;
+	for (size_t i = 0; i < q->name_count; i++) {
+		operator_queue_inspect(l->server, q->names[i], SNAPSHOT_LISTED);
+		operator_queue_roster(l->server, &read, q->names[i]);
+	}
 	for (size_t i = 0; i < q->name_count; i++) {
 		if (l->of_jobs && is_repeated(q, i))
 			continue;
@@ -380,6 +390,7 @@ status_list_print(struct operator* server, struct listing *out,
 	if (result == RESULT_OK && listing_wants_overview(out))
 		listing_add_overview(out, &l.overview);
 	listing_end(out, result == RESULT_OK);
+	operator_dequeue(server, NULL);
 	text_free(&l.crontabs);
 	seen_free(l.named);
 	free(l.globs);

@@ -263,7 +263,7 @@ help:
 # help: Measure and draw:
 # help:   bench           the speed next to flock(1); also T=quick or full
 # help:                   (one part: T=start, hand-over, server, jobs, crontab, idle,
-# help:                   outage or supervisor)
+# help:                   outage, slow-link or supervisor)
 # help:   bench-plots     draw the results of the last full "make bench"
 # help:   pictures        record the demo and draw the layers
 

@@ -244,6 +244,16 @@ supervisor_rows(enum effort effort)
 }
 
 static void
+link_rows(enum effort effort)
+{
+	bench_link(effort == QUICK ? 3 : 9);
+	heading("calls for many jobs: round trips");
+	bench_by_script("tests/bench/many.py", 200);
+	if (effort != QUICK)
+		bench_by_script("tests/bench/many.py", 5000);
+}
+
+static void
 all_rows(enum effort effort)
 {
 	bool quick = effort == QUICK;
@@ -251,7 +261,7 @@ all_rows(enum effort effort)
 	start_rows(effort);
 	hand_over_rows(effort);
 	baseline_rows(effort);
-	bench_link(quick ? 3 : 9);
+	link_rows(effort);
 	heading("requests: round trips, and commands (several travel in one write)");
 	bench_requests();
 	heading("what locks cost the server");
@@ -297,6 +307,7 @@ static const struct mode {
 	{ "start", start_rows, NORMAL },
 	{ "hand-over", hand_over_rows, NORMAL },
 	{ "baseline", baseline_rows, NORMAL },
+	{ "slow-link", link_rows, NORMAL },
 	{ "server", server_rows, NORMAL },
 	{ "jobs", job_rows, NORMAL },
 	{ "crontab", crontab_rows, NORMAL },

@@ -89,3 +89,24 @@ assert_step() {
 	assert_matches "$(old sh FILES 2>&1)" 'this NAME is a relative path'
 	assert_step 's/ netflock $PWD.FILES//' '0 ran'
 }
+
+@test "a scheduled call that must skip for another command gets -n" {
+	write_job 'netflock acquire --ttl 2s $lock-$$ >token' 'netflock --schedule @yearly $lock-$$ echo ran'
+	assert_results '75 $' '0 ran'
+	finds 'netflock status --all' '\(busy\)'
+	assert_in_table '-n'
+	assert_step 's/--schedule/-n &/' '75 $'
+}
+
+@test "a check with two ages becomes two calls, and acquire of a pattern becomes a pause" {
+	old netflock --schedule @daily "$lock/a" true
+	old netflock "$lock/b" true
+	write_job 'netflock status -q --max-age 1h $lock/a --max-age 1d $lock/b'
+	assert_results '0 .*applies to all names' '64 '
+	assert_step 's/ --max-age 1d/ \&\& netflock status -q&/' '0 $'
+	write_job 'netflock acquire --ttl 1s "$lock/*" >token'
+	assert_results '0 .*not a pattern' '64 '
+	assert_in_table '--pause'
+	write_job 'netflock --pause 1h "$lock/*"'
+	assert_results '0 .*paused' '0 .*paused'
+}

@@ -370,7 +370,8 @@ static const struct {
 	    "OK" },
 	{ { SCHEDULED }, TRY,
 	    .reply = "[held '1' 0 '' '5 CET-1 CET @daily\nh']",
-	    "OK" DISAGREES("'@daily' (CET)") },
+	    "OK; the time zone is UTC here, but host h has used CET; give all "
+	    "hosts one zone, or begin the schedule with CRON_TZ" },
 	{ { SCHEDULED }, TRY,
 	    .reply = "[more '' '5 UTC0 UTC @hourly\nh since 1/1']",
 	    "PENDING" DISAGREES("'@hourly' (UTC)") },

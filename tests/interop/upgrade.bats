@@ -101,9 +101,9 @@ assert_step() {
 @test "a check with two ages becomes two calls, and acquire of a pattern becomes a pause" {
 	old netflock --schedule @daily "$lock/a" true
 	old netflock "$lock/b" true
-	write_job 'netflock status -q --max-age 1h $lock/a --max-age 1d $lock/b'
+	write_job 'netflock status --max-age 1h $lock/a --max-age 1d $lock/b'
 	assert_results '0 .*applies to all names' '64 '
-	assert_step 's/ --max-age 1d/ \&\& netflock status -q&/' '0 $'
+	assert_step 's/ --max-age 1d/ \&\& netflock status&/' '0 $'
 	write_job 'netflock acquire --ttl 1s "$lock/*" >token'
 	assert_results '0 .*not a pattern' '64 '
 	assert_in_table '--pause'

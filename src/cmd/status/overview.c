@@ -11,18 +11,34 @@ overview_count(struct overview *o, const struct view *v)
 	o->has_jobs |= v->is_job;
 	o->failed += v->health == VIEW_FAILED || v->health == VIEW_BROKEN;
 	o->overdue += v->health == VIEW_OVERDUE;
+	o->paused += v->health == VIEW_PAUSED;
 }
 
+/* "1 job has failed, and 2 jobs are paused" */
 static void
-put_problems(const struct overview *o, struct text *out)
+put_counts(const struct overview *o, struct text *out)
 {
-	if (o->failed > 0)
-		text_format(out, "%zu %s failed%s", o->failed,
-		    o->failed == 1 ? "job has" : "jobs have",
-		    o->overdue > 0 ? ", and " : "");
-	if (o->overdue > 0)
-		text_format(out, "%zu %s overdue", o->overdue,
-		    o->overdue == 1 ? "job is" : "jobs are");
+	const struct {
+		size_t count;
+		const char *one, *many;
+	} parts[] = {
+		{ o->failed, "job has failed", "jobs have failed" },
+		{ o->overdue, "job is overdue", "jobs are overdue" },
+		{ o->paused, "job is paused", "jobs are paused" },
+	};
+	size_t total = o->failed + o->overdue + o->paused, left = total;
+
+	for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++) {
+		size_t count = parts[i].count;
+
+		if (count == 0)
+			continue;
+		if (left < total)
+			text_put(out, left == count ? ", and " : ", ");
+		text_format(out, "%zu %s", count,
+		    count == 1 ? parts[i].one : parts[i].many);
+		left -= count;
+	}
 }
 
 void
@@ -32,10 +48,14 @@ overview_describe(const struct overview *o, const struct connection *server,
 	char call[ADVICE_SIZE];
 
 	advice_command(call, server, "status --all", NULL);
-	if (o->failed > 0 || o->overdue > 0) {
+	if (o->failed + o->overdue + o->paused > 0) {
 		text_put(out, is_idle ? "no locks in use\n" : "");
-		put_problems(o, out);
-		PRINT(out, "; see '", AS_TEXT(call), "'\n");
+		put_counts(o, out);
+		/* With all three numbers, one line would exceed 80 columns. */
+		text_put(out, o->failed > 0 && o->overdue > 0 && o->paused > 0
+				  ? ";\n"
+				  : "; ");
+		PRINT(out, "see '", AS_TEXT(call), "'\n");
 	} else if (is_idle && o->has_jobs) {
 		PRINT(out, "no locks in use; '", AS_TEXT(call),
 		    "' lists the idle jobs\n");

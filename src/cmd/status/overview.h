@@ -12,9 +12,10 @@ struct connection;
 struct text;
 struct view;
 
-/* Begin with zeros.  These jobs are those that fail "status --check". */
+/* Begin with zeros. */
 struct overview {
-	size_t failed, overdue;
+	size_t failed, overdue; /* the jobs that fail "status --check" */
+	size_t paused;
 	bool has_jobs; /* even if they are sound */
 };
 

@@ -12,20 +12,20 @@ plain_status() { by_hand status --io-timeout 1m "$@"; }
 heading() { head -n 1 <<<"$output" | tr -s ' '; }
 assert_fits() { assert_between "$(wc -L <<<"$output")" 1 80 columns; }
 
-@test "plain status counts the jobs that have failed or are overdue, as --check does" {
+@test "plain status counts the jobs that have failed or are overdue, as --check does, and the paused ones" {
 	local name
 	for name in failed paused; do run -3 netflock --schedule @yearly $name -c 'exit 3'; done
 	netflock --pause 1w paused
 	plain_status
 	assert_status 0
-	assert_lines 'no locks in use' "1 job has failed; see 'netflock status --all'"
+	assert_lines 'no locks in use' "1 job has failed, and 1 job is paused; see 'netflock status --all'"
 	run -1 netflock unscheduled false
 	run -3 netflock --schedule @yearly other -c 'exit 3'
 	netflock --schedule "$NIGHTLY" late true
 	clock 03 04:00
 	hold "$lock"
 	plain_status
-	assert_output_matches $'^NAME [^\n]*\n[^\n]* held [^\n]*\n\n'"2 jobs have failed, and 1 job is overdue; see 'netflock status --all'$"
+	assert_output_matches $'^NAME [^\n]*\n[^\n]* held [^\n]*\n\n'$'2 jobs have failed, 1 job is overdue, and 1 job is paused;\n'"see 'netflock status --all'$"
 	try status --check
 	assert_equal "$(cut -d ' ' -f 1,2 <<<"$output" | sort | xargs)" 'failed: failed late: overdue: other: failed'
 	release_holder

@@ -61,5 +61,7 @@ roster_free(struct roster *r)
 	lines_free(&r->of_standbys);
 	text_free(&r->stamp);
 	lines_free(&r->draining);
+	for (size_t i = 0; i < ROSTER_SOURCE_TEXTS; i++)
+		text_free(&r->sources[i]);
 	*r = (struct roster){ .name = r->name };
 }

@@ -15,8 +15,9 @@ function states.is_too_far_ahead(time)
 end
 
 function states.read()
-  local numbers, host, version, synced = fields.get('state'):match('^([%d ]+)\n([^\n]*)\n([^\n]*)\n([^\n]*)')
-  local state = {host = host or '', version = version or '', synced = synced or ''}
+  local numbers, host, version, synced, sources =
+    fields.get('state'):match('^([%d ]+)\n([^\n]*)\n([^\n]*)\n([^\n]*)\n?(%x*)')
+  local state = {host = host or '', version = version or '', synced = synced or '', sources = sources or ''}
   local next_number = (numbers or ''):gmatch('%d+')
   for _, name in ipairs(NUMBERS) do state[name] = tonumber(next_number() or 0) end
   -- rules.md: a clock set back
@@ -29,10 +30,12 @@ function states.encode(state)
   local numbers = {}
   for i, name in ipairs(NUMBERS) do numbers[i] = state[name] end
   return table.concat({table.concat(numbers, ' '), state.host, state.version, state.synced}, '\n')
+    .. (state.sources ~= '' and '\n' .. state.sources or '')
 end
 
-function states.write(state)
-  fields.set('state', states.encode(state))
+-- The further arguments are as for fields.set().
+function states.write(state, ...)
+  fields.set('state', states.encode(state), ...)
 end
 
 return states

@@ -75,6 +75,7 @@ enum {
 	NOTE_REPLACES = 'x',
 	NOTE_ADVISORY = 'v',
 	NOTE_DUE = 'd',
+	NOTE_ATTEMPTS = 'a',
 	NOTE_KEEP_SUMMARY = 'k',
 	NOTE_REQUESTED_TTL = 't',
 	NOTE_RESET_BY = 'b',
@@ -122,6 +123,8 @@ take_notes(struct record *r, struct snapshot_text *left)
 			r->advisory = true;
 		} else if (kind == NOTE_DUE) {
 			r->due = record_number(&note);
+		} else if (kind == NOTE_ATTEMPTS) {
+			r->attempts = record_number(&note);
 		} else if (kind == NOTE_KEEP_SUMMARY) {
 			r->summary_ms = record_number(&note);
 		} else if (kind == NOTE_REQUESTED_TTL) {
@@ -169,7 +172,7 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 	r->replaces = r->advisory = r->reset = false;
 	r->status = r->ran_ms = r->waited_ms = r->due = -1;
 	r->failed_status = r->failed_after_ms = -1;
-	r->tolerated_status = 0;
+	r->tolerated_status = r->attempts = 0;
 	r->summary_ms = INT64_MAX;
 	r->id = record_until(&left, ' ');
 	r->ttl = record_number(&left);
@@ -305,6 +308,8 @@ put_notes(struct text *t, const struct lock *lock)
 		return;
 	if (want->schedule != NULL || want->due_ms > 0)
 		text_format(t, "d%" PRId64 "%c", want->due_ms, '\0');
+	if (want->attempts > 1 && !want->keeps_definition)
+		text_format(t, "a%d%c", want->attempts, '\0');
 	if (want->summary_ms < 0)
 		put(t, "k-");
 	else

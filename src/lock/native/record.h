@@ -50,6 +50,7 @@ struct record {
 	bool has_output;
 	struct snapshot_text output;
 	int64_t due;	    /* by its schedule; -1: it has none */
+	int64_t attempts;   /* --attempts, if it is stated; or 0 */
 	int64_t summary_ms; /* --keep-summary; -1: no job; INT64_MAX: not stated */
 };
 

@@ -119,6 +119,8 @@ summary_add(struct snapshot *in, struct snapshot_text text)
 	/* rules.md: only its own runs */
 	if (in->schedule.known && r.due < 0)
 		return true;
+	if (!in->schedule.of_crontab && r.fence == in->schedule.last.fence)
+		in->schedule.attempts = r.attempts;
 	if (record_is_kept_after_failure(&r, in->now_ms))
 		add_kept_failure(&in->summary, r, in->now_ms);
 	else if (r.limit != 1) /* the claims show an exclusive attempt */

@@ -25,7 +25,8 @@ struct definition {
 	char rule[ZONE_TEXT], zone[ZONE_TEXT];
 	struct schedule schedule; /* without its zone */
 	struct span host;
-	int64_t since; /* no earlier time is due; -1: any may be */
+	int64_t since;	  /* no earlier time is due; -1: any may be */
+	int64_t attempts; /* only with "since" */
 	struct snapshot_result result;
 };
 
@@ -161,12 +162,16 @@ parse_origin(struct definition *d, struct snapshot_text line)
 
 	d->host = (struct span){ line.data, line.len };
 	d->since = -1;
+	d->attempts = 0;
 	host = span_before_last(d->host, ' ', &time);
 	if (!span_strip_suffix(&host, " since"))
 		return;
 	d->host = host;
 	time = span_until(time, "/", &attempts);
 	d->since = record_time(&(struct snapshot_text){ time.at, time.len });
+	attempts = span_from(attempts, 1);
+	d->attempts =
+	    record_number(&(struct snapshot_text){ attempts.at, attempts.len });
 }
 
 static bool
@@ -273,8 +278,19 @@ take_claim(struct snapshot_claim *c, struct snapshot_text *left)
 	if (c->due < 0 || c->count < 0 || c->fence < 0 || id.len == 0)
 		return false;
 	(void)record_until(&id, '/');
+	c->was_stopped = span_is((struct span){ id.data, id.len }, "stopped");
 	c->tolerated_status = record_number(&id);
 	return true;
+}
+
+bool
+claim_is_of_crontab(struct snapshot_text text)
+{
+	struct definition d;
+
+	(void)record_until(&text, '\n');
+	parse_origin(&d, record_until(&text, '\n'));
+	return d.since >= 0;
 }
 
 bool
@@ -298,6 +314,10 @@ claim_parse(
 	s->text = snapshot_copy(in, d.schedule.text.at, d.schedule.text.len);
 	s->zone = snapshot_string(in, d.zone);
 	s->grace_ms = d.grace_ms;
+	s->of_crontab = d.since >= 0;
+	s->since = d.since;
+	s->attempts = d.attempts;
+	s->superseded_at = schedule_next(&d.schedule, last.due);
 	s->last = last;
 	s->before = before;
 	s->result = d.result;

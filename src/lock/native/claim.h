@@ -49,5 +49,7 @@ void claim_compare(const struct lock_request *want, const struct reply *r,
  */
 bool claim_parse(struct snapshot *in, struct snapshot_text text,
     struct snapshot_text pauses);
+/* What claim_parse() would set "of_crontab" to. */
+bool claim_is_of_crontab(struct snapshot_text text);
 
 #endif

@@ -12,6 +12,7 @@
 #include "cmd/output.h"
 #include "cmd/print/print.h"
 #include "cmd/call/query.h"
+#include "cmd/health/sources.h"
 #include "cmd/hints/suggest.h"
 #include "cmd/call/target.h"
 #include "lock/operator.h"
@@ -27,6 +28,7 @@ struct source {
 struct row {
 	const struct snapshot_run *run;
 	struct source *source;
+	struct job_source line; /* of its job, as the crontab is now */
 };
 
 /* Which runs are wanted. */
@@ -146,7 +148,8 @@ add_runs(void *arg, const char *name, struct snapshot_runs *runs)
 		}
 		if (l->count == sizeof(l->rows) / sizeof(*l->rows))
 			prune(l);
-		l->rows[l->count++] = (struct row){ &s->runs.runs[i], s };
+		l->rows[l->count++] =
+		    (struct row){ .run = &s->runs.runs[i], .source = s };
 		l->matches++;
 		s->used++;
 	}
@@ -180,6 +183,12 @@ static const struct table_column columns[] = {
 	    .yields = 6,
 	    .stays = true,
 	    .sparse = true },
+	{ .title = "LINE",
+	    .least = 4,
+	    .trims = 9,
+	    .yields = 2,
+	    .sparse = true,
+	    .returns = true },
 };
 
 /* A narrow table drops the seconds, then the year. */
@@ -248,18 +257,28 @@ show_table(const struct list *l, struct text *out)
 		.colour = print_colour(l->query->caller),
 		.header = true,
 		.on_terminal = isatty(STDOUT_FILENO) };
+	/* In a column, a terminal would have no room for the file. */
+	bool has_footer = t.on_terminal && !named && l->count > 0 &&
+			  l->rows[0].line.file != NULL;
 
 	for (size_t i = 0; i < l->count && !out->failed; i++) {
 		struct table_cell *row = table_row(&t);
 
 		if (row != NULL)
 			put_row(row, &l->rows[i], named);
+		if (row != NULL && !has_footer)
+			sources_cell(&row[t.count - 1], &l->rows[i].line);
 		out->failed = row == NULL;
 	}
 	if (l->count > 0)
 		table_write(&t, l->count, out);
 	else
 		show_none(l, out);
+	if (has_footer) {
+		text_put(out, "\nthe job is at ");
+		sources_describe(out, &l->rows[0].line);
+		text_put(out, "\n");
+	}
 }
 
 /* ------------------------------------------------------------------ */
@@ -287,6 +306,7 @@ show_json(const struct list *l, struct text *out)
 		/* A failed start has a time in its place. */
 		json_number(&j, "fence",
 		    run->status >= 0 && run->ran_ms < 0 ? -1 : run->fence);
+		sources_json(&j, &l->rows[i].line);
 		json_close(&j, '{');
 	}
 	print_json_last(out, l->count);
@@ -315,16 +335,21 @@ warn_incomplete(const struct list *l)
 }
 
 static int
-show(struct list *l)
+show(struct list *l, struct operator *server)
 {
+	struct sources sources = { 0 };
 	struct text out = { .failed = l->no_memory };
 	int status = STATUS_OK;
 
 	prune(l);
+	for (struct row *r = l->rows; r < l->rows + l->count; r++)
+		if (r->source->runs.of_crontab)
+			r->line = sources_find(&sources, server, r->source->name);
 	(l->query->json ? show_json : show_table)(l, &out);
 	if (print_out(&out, &status) == 0)
 		warn_incomplete(l);
 	text_free(&out);
+	sources_free(&sources);
 	return status;
 }
 
@@ -415,7 +440,7 @@ cmd_history(const struct options *o)
 	if (status == STATUS_OK)
 		status = (l.name != NULL ? gather : gather_all)(&l, &server);
 	if (status == STATUS_OK && !l.output)
-		status = show(&l);
+		status = show(&l, &server);
 	if (status == STATUS_OK && query.name_count > 0 && !l.has_runs &&
 	    l.crontab_glob.len == 0)
 		suggest_note(&l.unknown, query.names[0]);

@@ -54,6 +54,11 @@ LOCK = {
 JOB = dict(LOCK, health={"ok", "failed", "overdue", "paused", "broken"}.__contains__, schedule=maybe(text), zone=maybe(text),
            grace_ms=maybe(integer), last_due=maybe(time), next_due=maybe(time),
            pause=maybe(lambda v: check(v, {"by": text, "reason": maybe(text), "until": time}, "pause")))
+OPTIONAL = {"attempts_left": integer, "source": {"file": text, "line": integer, "lines": [integer], "host": text}}
+
+
+def job_schema(lock):
+    return JOB | {key: schema for key, schema in OPTIONAL.items() if key in lock}
 
 
 def check(value, schema, path):
@@ -74,7 +79,7 @@ def main(paths):
     for c in shown:
         assert c == "\n" or (c >= " " and not "\x7f" <= c <= "\x9f" and c not in "\u200e\u200f\u202a\u202e\u2066"), repr(c)
     locks = json.loads(shown)
-    check(locks, [lambda lock: check(lock, JOB if "health" in lock else LOCK, "lock")], "")
+    check(locks, [lambda lock: check(lock, job_schema(lock) if "health" in lock else LOCK, "lock")], "")
     for lock in locks:
         if lock["name_hex"] is not None:
             assert bytes.fromhex(lock["name_hex"]).decode("utf-8", "replace").count("\ufffd") > 0, lock["name"]

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "base/time/schedule.h"
+#include "cmd/health/retry.h"
 #include "cmd/health/view.h"
 #include "cmd/print/print.h"
 
@@ -131,6 +132,11 @@ health_details(struct text *out, const struct view *v, bool in_colour)
 	text_put(out, "  health   ");
 	health_explain(out, v, in_colour);
 	text_put(out, "\n");
+	if (v->source.file != NULL) {
+		text_put(out, "  line     ");
+		sources_describe(out, &v->source);
+		text_put(out, "\n");
+	}
 	if (s->next_due < 0)
 		return;
 	PRINT(out, "  schedule ", s->text, " (", s->zone, ")\n  next due ");
@@ -156,6 +162,7 @@ void
 health_json(struct json *j, const struct view *v)
 {
 	const struct snapshot_schedule *s = &v->lock->schedule;
+	int64_t attempts_left = retry_attempts_left(v);
 
 	json_string(j, "health", health_word(v));
 	print_json_text(j, "schedule", s->text);
@@ -164,4 +171,7 @@ health_json(struct json *j, const struct view *v)
 	json_time(j, "last_due", s->last.count > 0 ? s->last.due : -1);
 	json_time(j, "next_due", s->next_due);
 	health_pause_json(j, &s->pause);
+	if (attempts_left > 0)
+		json_number(j, "attempts_left", attempts_left);
+	sources_json(j, &v->source);
 }

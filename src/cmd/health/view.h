@@ -7,6 +7,7 @@
 #ifndef VIEW_H
 #define VIEW_H
 
+#include "cmd/health/sources.h"
 #include "lock/snapshot.h"
 
 /* If several apply, the job has the last of them. */
@@ -29,6 +30,13 @@ enum view_defect {
 	VIEW_ZONES_DIFFER /* rules.md: one time zone */
 };
 
+/* The attempt that has the last claim. */
+enum view_attempt {
+	VIEW_ATTEMPT_OVER, /* or there is none */
+	VIEW_ATTEMPT_RUNS,
+	VIEW_ATTEMPT_STOPS /* it was reset, so it will fail */
+};
+
 struct view {
 	const struct snapshot *lock;
 	bool is_job; /* as opposed to a script's lock, or an unknown name */
@@ -44,6 +52,8 @@ struct view {
 	const struct snapshot_event *last_run;
 	/* The newest holder that keeps the lock after a failure; or NULL. */
 	const struct snapshot_holder *kept;
+	enum view_attempt attempt;
+	struct job_source source; /* unknown, unless the caller sets it */
 };
 
 /* LOCK outlives the view. */

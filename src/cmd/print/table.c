@@ -238,6 +238,10 @@ lay_out(struct table *t, struct layout *l)
 		leave_out(t, l, turn);
 	}
 	grow(t, l);
+	for (size_t i = 0; i < t->count; i++)
+		if (t->columns[i].returns && l->widths[i] == 0 &&
+		    total(t, l) + l->gap + l->wanted[i] <= t->width)
+			l->widths[i] = l->wanted[i];
 }
 
 /* ------------------------------------------------------------------ */

@@ -24,6 +24,7 @@ struct table_column {
 	bool stays;   /* it shrinks, but is not left out */
 	size_t stays_from; /* the same in lines of that width; 0: in none */
 	bool sparse;  /* it is left out if all its cells are empty or "-" */
+	bool returns; /* if later ones free enough room, it is not left out */
 	int trims;    /* its turn to drop optional parts, if before "yields" */
 
 	/* These count only on a terminal. */
@@ -35,7 +36,7 @@ struct table_column {
 	int terminal_yields; /* in place of "yields", unless it is 0 */
 };
 
-#define TABLE_COLUMNS 12
+#define TABLE_COLUMNS 13
 #define TABLE_PARTS 3 /* the last one is dropped only for a cap */
 
 /* Bytes of a cell's text. */

@@ -2,6 +2,8 @@
 #include <inttypes.h>
 
 #include "cmd/health/health.h"
+#include "cmd/health/repair.h"
+#include "cmd/health/retry.h"
 #include "cmd/health/view.h"
 #include "cmd/print/print.h"
 #include "cmd/print/state.h"
@@ -22,6 +24,7 @@ enum column {
 	NEXT,
 	SCHEDULE,
 	PAUSE,
+	LINE,
 	COLUMNS
 };
 
@@ -59,6 +62,12 @@ static const struct table_column columns[COLUMNS] = {
 	    .trims = 8,
 	    .yields = 2,
 	    .sparse = true },
+	[LINE] = { .title = "LINE",
+	    .least = 4,
+	    .trims = 9,
+	    .yields = 2,
+	    .sparse = true,
+	    .returns = true },
 };
 
 const struct table status_job_table = { .columns = columns, .count = COLUMNS };
@@ -182,6 +191,7 @@ status_job_row(struct table *t, const struct view *v)
 	if (row == NULL)
 		return -1;
 	put_running(&row[RUNNING].text, lock);
+	sources_cell(&row[LINE], &v->source);
 	put_result(&row[RESULT].text, v);
 	if (run != NULL)
 		row[RESULT].colour = result_colour(v);
@@ -250,12 +260,24 @@ put_summary(struct text *out, const struct view *v, bool has_status)
 		    v->kept->owner.host);
 }
 
+/* The end of the line of a check. */
+static void
+put_source(struct text *out, const struct view *v)
+{
+	if (v->source.file != NULL) {
+		text_put(out, "; see ");
+		sources_describe(out, &v->source);
+	}
+	text_put(out, "\n");
+}
+
 void
 status_job_unhealthy(
     struct text *out, const struct connection *server, const struct view *v)
 {
 	bool has_status = v->health == VIEW_FAILED && v->lock->piled_up == 0 &&
 			  v->status == view_last_failure(v);
+	int64_t attempts_left = retry_attempts_left(v);
 	char call[ADVICE_SIZE];
 
 	PRINT(out, AS_NAME(v->lock), ": ");
@@ -268,12 +290,17 @@ status_job_unhealthy(
 		text_put(out, v->is_job ? "; " : "");
 		put_summary(out, v, has_status);
 	}
+	if (attempts_left > 0) {
+		text_put(out, "; ");
+		retry_count(out, attempts_left);
+	}
+	repair_remark(out, v);
 	/* A mistyped line leaves a job that has only failed to start. */
 	if (v->overdue && v->failed && v->lock->schedule.last.count == 0)
 		PRINT(out, "; if it is no job, use ",
 		    AS_TEXT(advice_command(
 			call, server, "reset --retire", v->lock->name)));
-	text_put(out, "\n");
+	put_source(out, v);
 }
 
 void
@@ -286,7 +313,7 @@ status_job_stale(
 	}
 	PRINT(out, AS_NAME(v->lock), ": ");
 	put_summary(out, v, false);
-	text_put(out, "\n");
+	put_source(out, v);
 }
 
 static void

@@ -11,6 +11,7 @@
 #include "cmd/call/query.h"
 #include "cmd/health/crontabs.h"
 #include "cmd/health/fleet.h"
+#include "cmd/health/sources.h"
 #include "cmd/status/listing.h"
 #include "cmd/status/overview.h"
 #include "cmd/status/scope.h"
@@ -39,7 +40,45 @@ struct status_list {
 	size_t *skipped;
 	struct text crontabs; /* names that the walk found, each with a NUL */
 	size_t crontab_jobs;  /* those found of the last named crontab */
+	struct sources sources;
+	struct operator second; /* for requests during a walk or a batch */
 };
+
+/* Whether V is printed with its source.  NAMED: as for listing_add(). */
+static bool
+shows_source(const struct status_list *l, const struct view *v, bool named)
+{
+	const struct status_mode *mode = l->out->mode;
+	const struct scope *scope = l->out->scope;
+
+	if (l->query->quiet || mode->names_only || mode->prometheus)
+		return false;
+	if (scope_is_check(scope))
+		return scope->fails(v, mode);
+	return l->query->json || named || l->of_jobs;
+}
+
+static struct view
+with_source(struct status_list *l, const struct view *v)
+{
+	struct view full = *v;
+
+	if (!v->lock->schedule.of_crontab ||
+	    (l->second.session == NULL &&
+		query_open(&l->second, l->query) != STATUS_OK))
+		return full;
+	operator_interrupt(&l->second, l->server->interrupt_fd);
+	full.source = sources_find(&l->sources, &l->second, v->lock->name);
+	return full;
+}
+
+static void
+add(struct status_list *l, const struct view *v, bool named)
+{
+	struct view full = shows_source(l, v, named) ? with_source(l, v) : *v;
+
+	listing_add(l->out, &full, named);
+}
 
 /* All are wanted if there are neither names nor patterns. */
 static bool
@@ -136,7 +175,7 @@ found(void *arg, const struct snapshot *lock)
 		return true;
 	l->matched += cmd_matches(l->query->match, lock->name, lock->name_len);
 	if (!seen_has(l->named, lock->name, lock->name_len))
-		listing_add(l->out, &v, false);
+		add(l, &v, false);
 	if (l->for_hints)
 		seen_add(l->named, lock->name, lock->name_len);
 	return l->out->status == -1;
@@ -176,7 +215,7 @@ add_named(struct status_list *l, const struct view *v)
 		return;
 	if (l->of_jobs)
 		seen_add(l->named, v->lock->name, v->lock->name_len);
-	listing_add(l->out, v, true);
+	add(l, v, true);
 }
 
 static void
@@ -219,14 +258,21 @@ list_crontab_jobs(
 	return result;
 }
 
+static void
+show_crontab_job(void *arg, const struct view *v)
+{
+	struct status_list *l = arg;
+	struct view full = with_source(l, v);
+
+	listing_add_crontab_job(l->out, &full);
+}
+
 static enum result
 show_crontab(struct status_list *l, const struct view *v,
     const struct roster *roster, struct failure *f)
 {
 	const struct crontabs_visitor visitor = {
-		.job = listing_add_crontab_job,
-		.draining = listing_add_crontab_job,
-		.arg = l->out,
+		.job = show_crontab_job, .draining = show_crontab_job, .arg = l
 	};
 	struct fleet fleet = fleet_of(roster);
 	enum result result;
@@ -252,6 +298,7 @@ list_literal(struct status_list *l, const struct view *v, struct failure *f)
 		result =
 		    crontabs_read(l->server, ROSTER_READ_NAMES, &roster, f);
 	if (result == RESULT_OK && roster.host_count + roster.names.count > 0) {
+		sources_add(&l->sources, &roster);
 		result = l->of_jobs ? list_crontab_jobs(l, &roster, f)
 				    : show_crontab(l, v, &roster, f);
 	} else if (result != RESULT_INTERRUPTED) {
@@ -391,6 +438,8 @@ status_list_print(struct operator* server, struct listing *out,
 		listing_add_overview(out, &l.overview);
 	listing_end(out, result == RESULT_OK);
 	operator_dequeue(server, NULL);
+	operator_close(&l.second);
+	sources_free(&l.sources);
 	text_free(&l.crontabs);
 	seen_free(l.named);
 	free(l.globs);

@@ -6,6 +6,8 @@
 #include "cmd/print/print.h"
 #include "cmd/print/state.h"
 #include "cmd/health/health.h"
+#include "cmd/health/repair.h"
+#include "cmd/health/retry.h"
 #include "cmd/status/status.h"
 #include "cmd/health/view.h"
 #include "lock/advice.h"
@@ -287,6 +289,21 @@ put_last(struct text *out, const struct snapshot *lock)
 	put_line(out, "command", run->owner.command);
 }
 
+static void
+put_skip(struct text *out, const struct snapshot *lock)
+{
+	const struct snapshot_event *skip = &lock->summary.skip;
+
+	if (skip->count == 0)
+		return;
+	PRINT(out, "  skipped  ",
+	    AS_DURATION(lock->now_ms > skip->at ? lock->now_ms - skip->at : 0),
+	    " ago (", lock->summary.reason, ")");
+	if (skip->count > 1)
+		text_format(out, ", the last of %" PRId64 " skips", skip->count);
+	text_put(out, "\n");
+}
+
 /* What each of several servers has of it: the token, or why it does not say. */
 static void
 put_servers(struct text *out, const struct snapshot *lock)
@@ -344,6 +361,9 @@ status_lock_details(struct text *out, const struct connection *server,
 		PRINT(out, INDENT "the server forgot who held it: free in ",
 		    AS_DURATION(lock->hold_ms), "\n");
 	put_last(out, lock);
+	put_skip(out, lock);
+	retry_details(out, server, v);
+	repair_details(out, server, v);
 }
 
 /* ------------------------------------------------------------------ */

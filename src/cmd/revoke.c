@@ -17,6 +17,7 @@
 #include "lock/backend.h"
 #include "lock/token.h"
 #include "cmd/call/cmd.h"
+#include "cmd/health/retry.h"
 #include "cmd/outlook.h"
 #include "cmd/print/print.h"
 #include "cmd/call/query.h"
@@ -270,6 +271,8 @@ take_from(struct revoke *r, const struct snapshot *lock,
 	put_taken(&r->out, lock, h);
 	put_when(&r->out, r->terms.waiters && r->query->token == NULL ? 0
 	    : lock->waiting - r->sent_home, h, &removal);
+	if (r->terms.announces_retry && h->due >= 0)
+		retry_announce(&r->out, &r->server, r->query->server, lock, h);
 	if (removal.now && removal.runs)
 		r->unstopped = true;
 	else if (removal.token != NULL)
@@ -500,6 +503,8 @@ revoke_terms(const struct options *o)
 		.dry_run = options_flag(o, OPTION_DRY_RUN),
 		.reason = options_reason(o),
 		.reports_release = !retires,
+		.announces_retry =
+		    isatty(STDOUT_FILENO) && !options_flag(o, OPTION_RETIRE),
 		.wait_ms =
 		    retires ? RETIRE_WAIT_MS : options_number(o, OPTION_WAIT) };
 }

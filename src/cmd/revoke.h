@@ -33,6 +33,7 @@ struct revoke_terms {
 	const char *reason; /* or NULL */
 	int64_t wait_ms;    /* for the holders to end; not if it is 0 or less */
 	bool reports_release; /* print when that wait has ended */
+	bool announces_retry; /* print if --attempts starts a job again */
 };
 
 struct revoke_terms revoke_terms(const struct options *o);

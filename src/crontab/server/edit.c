@@ -53,6 +53,7 @@ compare(struct edit *e, bool active)
 		return EDIT_CONFLICT;
 	facts.stored =
 	    text_string(r->catalog.len > 0 ? &r->catalog : &e->upgraded);
+	facts.shares_due_times = host_shares_due_times(r, &e->client->self);
 	facts.unlisted = r->unlisted;
 	e->requests = calloc(
 	    e->file->count + r->unlisted.count + r->of_standbys.count + 1,

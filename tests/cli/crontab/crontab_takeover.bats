@@ -70,6 +70,20 @@ quiet_on() {
 	assert_noted 'job 0'{3,4}' 03:15'
 }
 
+@test "a standby retries a failed job only if its zone gives the same due times" {
+	local row
+	crontab "$(entry job '15 3,4 * * *' '--attempts 2' 'uname -n >>hosts; false')"
+	for row in 'GMT0|a b' "$BERLIN|a"; do
+		$R FLUSHALL
+		: >hosts
+		clock 03:15
+		run on_host a
+		clock 03:15:30
+		TZ=${row%|*} run on_host b
+		assert_equal "$(xargs <hosts)" "${row#*|}"
+	done
+}
+
 # Start the file's job on host a, where it goes on.  Its lease outlasts the jumps of the clock.
 start_on_a() {
 	background "$WITH_HOSTNAME" a "$NETFLOCK" --crontab "$FILE" --as-cron "${@:--t1d}" shop

@@ -183,12 +183,7 @@ static const struct table_column columns[] = {
 	    .yields = 6,
 	    .stays = true,
 	    .sparse = true },
-	{ .title = "LINE",
-	    .least = 4,
-	    .trims = 9,
-	    .yields = 2,
-	    .sparse = true,
-	    .returns = true },
+	SOURCES_COLUMN,
 };
 
 /* A narrow table drops the seconds, then the year. */

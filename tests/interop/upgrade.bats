@@ -104,7 +104,7 @@ assert_step() {
 	write_job 'netflock status --max-age 1h $lock/a --max-age 1d $lock/b'
 	assert_results '0 .*applies to all names' '64 '
 	assert_step 's/ --max-age 1d/ \&\& netflock status&/' '0 $'
-	write_job 'netflock acquire --ttl 1s "$lock/*" >token'
+	write_job 'netflock acquire --ttl 2s "$lock/*" >token'
 	assert_results '0 .*not a pattern' '64 '
 	assert_in_table '--pause'
 	write_job 'netflock --pause 1h "$lock/*"'

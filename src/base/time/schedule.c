@@ -284,17 +284,19 @@ expression_period(const struct expression *e)
 	return hours == 1 ? 60 * field_period(e, MINUTES) : 3600 * hours;
 }
 
-int
-schedule_period(struct span text, int other)
+struct zone_cycle
+schedule_cycle(struct span text, struct zone_cycle other)
 {
 	struct expression e;
 
-	while (other != 0 && next_expression(&e, &text)) {
-		int common = expression_period(&e), own = common;
+	while (next_expression(&e, &text)) {
+		int own = expression_period(&e),
+		    common = other.period > 0 ? own : 0;
 
-		while (common % other != 0)
+		while (common != 0 && common % other.period != 0)
 			common += own;
-		other = common;
+		other.period = common;
+		other.months |= (int)(e.sets[MONTHS] >> 1);
 	}
 	return other;
 }

@@ -36,11 +36,9 @@ bool schedule_same_fields(const struct schedule *a, const struct schedule *b);
 /* A hash of those fields, for the valid TEXT of a schedule.  Servers store it.
  */
 uint64_t schedule_hash(struct span text);
-/*
- * The seconds after which the due times of TEXT repeat, and also those of a
- * schedule with the period OTHER; 0 if that takes more than a day.
- */
-int schedule_period(struct span text, int other);
+/* The cycle of the due times of TEXT, together with those that have OTHER. */
+struct zone_cycle schedule_cycle(struct span text, struct zone_cycle other);
+#define SCHEDULE_NO_CYCLE ((struct zone_cycle){ .period = 1 })
 /* Whether the calendar has a day for its first expression, in any zone. */
 bool schedule_has_days(const struct schedule *s);
 

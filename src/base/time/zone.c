@@ -163,7 +163,8 @@ zone_leave(char **environment)
 }
 
 uint64_t
-zone_fingerprint(const char *name, const char *rule, int period, int64_t now_ms)
+zone_fingerprint(
+    const char *name, const char *rule, struct zone_cycle cycle, int64_t now_ms)
 {
 	uint64_t hash = TEXT_HASH;
 	char **environment;
@@ -173,10 +174,15 @@ zone_fingerprint(const char *name, const char *rule, int period, int64_t now_ms)
 		return text_hash(hash, rule, strlen(rule));
 	environment = zone_enter(&z);
 	for (int64_t day = 0; day <= 366; day++) {
-		int64_t offset = zone_offset(now_ms / 1000 + day * 86400);
+		time_t time = (time_t)(now_ms / 1000 + day * 86400);
+		int64_t offset = zone_offset(time), period = cycle.period;
+		struct tm tm;
 
 		if (period > 0)
 			offset = (offset % period + period) % period;
+		if (gmtime_r(&time, &tm) == nullptr ||
+		    (cycle.months >> tm.tm_mon & 1) == 0)
+			offset = 0;
 		hash = text_hash(hash, (const char *)&offset, sizeof(offset));
 	}
 	zone_leave(environment);
@@ -188,7 +194,10 @@ char *
 zone_label(char dst[static ZONE_LABEL], const char *name, const char *rule,
     const char *other_name)
 {
-	bool needs_rule = *rule != '\0' && strcmp(name, other_name) == 0;
+	bool is_false_utc =
+	    strstr(name, "/UTC") != nullptr && strcmp(rule, "UTC0") != 0;
+	bool needs_rule =
+	    *rule != '\0' && (is_false_utc || strcmp(name, other_name) == 0);
 
 	snprintf(dst, ZONE_LABEL, needs_rule ? "%s = %s" : "%s", name, rule);
 	return dst;

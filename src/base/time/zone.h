@@ -37,14 +37,20 @@ char **zone_enter(const struct zone *z);
 int64_t zone_offset(int64_t time);
 void zone_leave(char **environment);
 
+/* What decides whether a difference of zones moves the due times of a job. */
+struct zone_cycle {
+	int period; /* they repeat after these seconds; 0: not within a day */
+	int months; /* bit N: some are in month N, counted from 0 */
+};
+
 /*
- * A hash of the offsets of a host's zone during the year after NOW_MS, modulo
- * the PERIOD of a schedule (schedule_period()).  Zones with the same hash give
- * that schedule the same due times.
+ * A hash of the offsets that a host's zone has for CYCLE, in the year after
+ * NOW_MS.  Zones with the same hash give the same due times.
  */
-uint64_t zone_fingerprint(
-    const char *name, const char *rule, int period, int64_t now_ms);
-/* NAME for a message, with its RULE if that alone tells it from OTHER_NAME. */
+uint64_t zone_fingerprint(const char *name, const char *rule,
+    struct zone_cycle cycle, int64_t now_ms);
+/* NAME for a message, with its RULE if the name does not tell it from
+ * OTHER_NAME. */
 #define ZONE_LABEL (2 * ZONE_TEXT + 4)
 char *zone_label(char dst[static ZONE_LABEL], const char *name,
     const char *rule, const char *other_name);

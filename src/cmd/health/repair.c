@@ -10,6 +10,7 @@
 #include "lock/advice.h"
 
 #define INDENT "           "
+#define NEEDS_RERUN "a run by hand ends the alarm only with --rerun"
 
 /* Such a run does not count (rules.md: only its own runs). */
 static bool
@@ -67,8 +68,7 @@ repair_details(
 {
 	if (!needs_rerun(v))
 		return;
-	text_put(out, "  repair   a run by hand ends the alarm only with "
-		      "--rerun:\n" INDENT);
+	text_put(out, "  repair   " NEEDS_RERUN ":\n" INDENT);
 	if (v->source.file != nullptr)
 		put_crontab_rerun(out, server, v);
 	else if (v->lock->schedule.of_crontab)
@@ -84,6 +84,5 @@ repair_remark(struct text *out, const struct view *v)
 {
 	if (v->health == VIEW_FAILED && needs_rerun(v) &&
 	    has_succeeded_by_hand(v))
-		text_put(
-		    out, "; a run by hand ends the alarm only with --rerun");
+		text_put(out, "; " NEEDS_RERUN);
 }

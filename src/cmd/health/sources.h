@@ -41,6 +41,13 @@ void sources_free(struct sources *s);
 
 /* "/etc/shop.cron:47 on web1".  The file must be known. */
 void sources_describe(struct text *out, const struct job_source *source);
+#define SOURCES_COLUMN          \
+	{ .title = "LINE",      \
+		.least = 4,     \
+		.trims = 9,     \
+		.yields = 2,    \
+		.sparse = true, \
+		.returns = true }
 /* "/etc/shop.cron:47".  A narrow table drops the directory, then the file. */
 void sources_cell(struct table_cell *cell, const struct job_source *source);
 /* The line of "status CRONTAB" that names the active host's file, if known. */

@@ -62,12 +62,7 @@ static const struct table_column columns[COLUMNS] = {
 	    .trims = 8,
 	    .yields = 2,
 	    .sparse = true },
-	[LINE] = { .title = "LINE",
-	    .least = 4,
-	    .trims = 9,
-	    .yields = 2,
-	    .sparse = true,
-	    .returns = true },
+	[LINE] = SOURCES_COLUMN,
 };
 
 const struct table status_job_table = { .columns = columns, .count = COLUMNS };

@@ -8,6 +8,7 @@
 #include "crontab/mail/quoted.h"
 
 constexpr size_t BASE64_LINE = 76;
+constexpr size_t BASE64_LINE_MIN = 60; /* of common encoders */
 /* A longer line is decoded before its end has arrived. */
 constexpr size_t PENDING_MAX = 4096;
 
@@ -62,7 +63,8 @@ add_digit(struct encoding_decoder *d, struct text *out, char c)
 static size_t
 measure_base64(const struct encoding_decoder *d, struct span line)
 {
-	size_t len = strspn(line.at, alphabet);
+	size_t indent = strspn(line.at, " \t");
+	size_t len = indent + strspn(line.at + indent, alphabet);
 	const char *padding = memrchr(line.at, '=', len);
 
 	if (d->line == LINE_PLAIN)
@@ -73,7 +75,7 @@ measure_base64(const struct encoding_decoder *d, struct span line)
 		return 0;
 	if (padding != nullptr)
 		return (size_t)(padding + 1 - line.at);
-	return len < 4 ? 0 : len - (d->digits + len) % 4;
+	return len < 4 ? 0 : len - (d->digits + len - indent) % 4;
 }
 
 static void
@@ -81,8 +83,9 @@ decode_base64(struct encoding_decoder *d, struct text *out, struct span line)
 {
 	size_t len = measure_base64(d, line);
 
-	for (size_t i = 0; i < len && !isspace((unsigned char)line.at[i]); i++)
-		add_digit(d, out, line.at[i]);
+	for (size_t i = 0; i < len; i++)
+		if (!isspace((unsigned char)line.at[i]))
+			add_digit(d, out, line.at[i]);
 	text_add(out, line.at + len, line.len - len);
 	if (line.at[line.len - 1] == '\n')
 		d->line = LINE_UNKNOWN;
@@ -146,7 +149,15 @@ void
 encoding_decode(struct encoding_decoder *d, struct text *out, struct span data)
 {
 	for (size_t i = 0; i < data.len; i++) {
-		text_add(&d->pending, data.at + i, 1);
+		char c = data.at[i];
+		bool is_blank = isspace((unsigned char)c);
+
+		/* "echo $(base64 report)" joins the lines with blanks. */
+		if (d->encoding == ENCODING_BASE64 && c == ' ' &&
+		    d->word >= BASE64_LINE_MIN && d->word <= BASE64_LINE)
+			c = '\n';
+		d->word = is_blank ? 0 : d->word + 1;
+		text_add(&d->pending, &c, 1);
 		if (d->pending.len > 0 && is_complete(&d->pending))
 			encoding_flush(d, out);
 	}

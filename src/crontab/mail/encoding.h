@@ -21,6 +21,7 @@ struct encoding_decoder {
 	struct text pending; /* a line that waits for its newline */
 	/* Only for base64: */
 	enum { LINE_UNKNOWN, LINE_ENCODED, LINE_PLAIN } line;
+	size_t word;	       /* bytes since the last blank */
 	unsigned bits, digits; /* of an incomplete group of four digits */
 };
 

@@ -30,10 +30,13 @@ calls_flock(const char *script)
 		const char *end = p + strlen("flock");
 		const char *next = end + strspn(end, "}'\"");
 		size_t blanks = strspn(next, " \t");
+		const char *argument = next + blanks;
+		bool redirects =
+		    argument[strspn(argument, "0123456789")] == '>';
 		bool begins_word =
-		    p == script || strchr(" \t;&|(`'\"/${", p[-1]) != nullptr;
-		bool has_argument =
-		    blanks > 0 && strchr(";&|)<>#", next[blanks]) == nullptr;
+		    p == script || strchr(" \t;&|(`'\"\\/${", p[-1]) != nullptr;
+		bool has_argument = blanks > 0 && !redirects &&
+				    strchr(";&|)<#", *argument) == nullptr;
 
 		if (begins_word && has_argument)
 			return p < find_comment(script);

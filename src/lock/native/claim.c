@@ -194,13 +194,13 @@ static bool
 has_same_due_times(const struct lock_request *want, const struct definition *d)
 {
 	const struct zone *z = &want->schedule->zone;
-	int period = schedule_period(d->schedule.text, 1);
+	struct zone_cycle cycle =
+	    schedule_cycle(d->schedule.text, SCHEDULE_NO_CYCLE);
 
 	return schedule_same_fields(want->schedule, &d->schedule) &&
 	       (strcmp(z->rule, d->rule) == 0 ||
-		   zone_fingerprint(z->name, z->rule, period, want->due_ms) ==
-		       zone_fingerprint(
-			   d->zone, d->rule, period, want->due_ms));
+		   zone_fingerprint(z->name, z->rule, cycle, want->due_ms) ==
+		       zone_fingerprint(d->zone, d->rule, cycle, want->due_ms));
 }
 
 static void

@@ -43,18 +43,19 @@ zones_apply(struct snapshot *in, struct snapshot_text text)
 	struct entry first, other;
 	char equivalent[ZONE_TEXT] = "";
 	uint64_t fingerprint;
-	int period;
+	struct zone_cycle cycle;
 
 	if (!take_entry(&first, &text, in->now_ms))
 		return;
-	period = schedule_period((struct span){ times.data, times.len }, 1);
+	cycle = schedule_cycle(
+	    (struct span){ times.data, times.len }, SCHEDULE_NO_CYCLE);
 	fingerprint =
-	    zone_fingerprint(first.name, first.rule, period, in->now_ms);
+	    zone_fingerprint(first.name, first.rule, cycle, in->now_ms);
 	while (take_entry(&other, &text, in->now_ms)) {
 		if (strcmp(other.rule, first.rule) == 0 ||
 		    strcmp(other.rule, equivalent) == 0)
 			continue;
-		if (zone_fingerprint(other.name, other.rule, period,
+		if (zone_fingerprint(other.name, other.rule, cycle,
 			in->now_ms) != fingerprint) {
 			in->schedule.zones[0] = describe(in, &first, &other);
 			in->schedule.zones[1] = describe(in, &other, &first);

@@ -5,6 +5,7 @@
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load ../common
 load ../crontab
+load ../process
 
 BERLIN=Europe/Berlin
 # Spare the next host the head start of the active one, whose loop has left.
@@ -67,7 +68,11 @@ quiet_on() {
 	quiet_on a UTC '03 03:15'
 	vacate
 	quiet_on b GMT0 '04 03:17'
-	assert_noted 'job 0'{3,4}' 03:15'
+	vacate
+	quiet_on a UTC '04 10:00'
+	vacate
+	quiet_on b GMT0 '05 03:17'
+	assert_noted 'job 0'{3,4,5}' 03:15'
 }
 
 @test "a standby retries a failed job only if its zone gives the same due times" {
@@ -135,6 +140,7 @@ FIRST_BLOCKS="./note \$(uname -n); mkdir first 2>/dev/null || exit 0; $BLOCK"
 @test "a run whose lease has expired by a step of the clock counts, and that of a dead host does not" {
 	crontab "* * * * * flock -n \$(uname -n).lock true; $FIRST_BLOCKS"
 	start_on_a -t 30s
+	wait_until subscriptions_are 1
 	vacate
 	quiet_on b UTC '02 03:16'
 	# shellcheck disable=SC2046
@@ -149,8 +155,8 @@ FIRST_BLOCKS="./note \$(uname -n); mkdir first 2>/dev/null || exit 0; $BLOCK"
 @test "--dry-run shows which lines call flock" {
 	local line
 	for line in 'flock -n a b' '/usr/bin/flock a b' 'cd /srv && nice flock -w 5 a b' 'su -c "flock -n a b"' \
-		'(flock -n 9 || exit; b) 9>a' '$FLOCK -n a b' 'echo "a #b";flock a b' \
-		'!netflock -n a b' '!cd /srv/flock && b' '!b >>/var/log/flock' '!b --no-flock x' '!flocking a' '!b # no flock here'; do
+		'(flock -n 9 || exit; b) 9>a' '$FLOCK -n a b' '\flock 9' 'echo "a #b";flock a b' \
+		'!netflock -n a b' '!cd /srv/flock && b' '!b >>/var/log/flock 2>&1' '!b --no-flock x' '!flocking a' '!b # no flock here'; do
 		crontab "* * * * * ${line#!}"
 		pass --as-cron --dry-run
 		[[ $output == *'on one host only'* ]] && found='' || found=!

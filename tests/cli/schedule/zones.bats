@@ -155,8 +155,12 @@ setup() {
 }
 
 @test "zones with one name are told apart by their rules" {
-	mkdir zoneinfo
-	cp "/usr/share/zoneinfo/$BERLIN" zoneinfo/UTC
+	mkdir -p zoneinfo/Etc
+	tee zoneinfo/{,Etc/}UTC <"/usr/share/zoneinfo/$BERLIN" >/dev/null
+	TZDIR=$PWD/zoneinfo call '02 02:15' a Etc/UTC ok
+	call '02 03:15' b UTC broken
+	assert_output_matches 'is UTC here, but host a has used Etc/UTC = CET-1CEST,'
+	$R FLUSHALL
 	TZDIR=$PWD/zoneinfo call '03 02:15' a UTC ok
 	call '03 03:15' b UTC broken
 	assert_output_matches 'is UTC = UTC0 here, but host a has used UTC = CET-1CEST,'

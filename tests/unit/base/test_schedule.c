@@ -329,6 +329,8 @@ TEST(zones_are_equivalent_if_they_give_the_same_due_times_all_year)
 		{ "7 * * * *; 9 0-23 1-31 * 3", "EST5", BERLIN, true },
 		{ "0 */6 * * *", "CST6", "<+06>-6", true },
 		{ "15 3 * * *", "<-10>10", "<+14>-14", true },
+		{ "@yearly", "CET-1", BERLIN, true },
+		{ "@yearly; 0 0 1 7 *", "CET-1", BERLIN, false },
 		{ "15 3 * * 1", "<-10>10", "<+14>-14", false },
 		{ "15 3 * * *", "CET-1", BERLIN, false },
 		{ "0 * * * *", "UTC0", LORD_HOWE, false },
@@ -343,11 +345,12 @@ TEST(zones_are_equivalent_if_they_give_the_same_due_times_all_year)
 
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const char *a = rows[i].zone, *b = rows[i].other;
-		int period = schedule_period(span_of(rows[i].text), 1);
+		struct zone_cycle cycle =
+		    schedule_cycle(span_of(rows[i].text), SCHEDULE_NO_CYCLE);
 		int64_t now_ms = INT64_C(1800000000000);
 
-		if ((zone_fingerprint(a, a, period, now_ms) ==
-			zone_fingerprint(b, b, period, now_ms)) != rows[i].same)
+		if ((zone_fingerprint(a, a, cycle, now_ms) ==
+			zone_fingerprint(b, b, cycle, now_ms)) != rows[i].same)
 			fail_msg("'%s' in %s and %s\n", rows[i].text, a, b);
 	}
 }

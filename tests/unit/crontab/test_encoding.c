@@ -54,6 +54,9 @@ TEST(valid_text_is_decoded_and_an_error_message_is_kept)
 		{ ENCODING_BASE64, LONG_BASE64 "sh: no", LONG_TEXT "sh: no" },
 		{ ENCODING_BASE64, LONG_BASE64 "Cg==error: no",
 		    LONG_TEXT "\nerror: no" },
+		{ ENCODING_BASE64, "  YWJj\n\tZA==\n", "abcd" },
+		{ ENCODING_BASE64, X4(X4("YWJj")) " ZA==\n",
+		    X4(X4("abc")) "d" },
 		{ ENCODING_QUOTED, "=C3=a4=\nb= \r\nc\r\nd=", "äbc\nd" },
 		{ ENCODING_QUOTED, "a=x =4\n=4", "a=x =4\n=4" },
 	};

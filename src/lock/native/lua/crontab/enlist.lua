@@ -33,7 +33,7 @@ local function define(call)
   local new, old = rules.decode(call.definition.rule), rules.decode(job.definition.rule)
   local replaces = action == 'replace' or action == 'amend' and new.expressions >= old.expressions
   -- A takeover by a host in another zone is no edit (rules.md: one time zone).
-  local takes_over = call.other_zone and job.caller and job.caller.host ~= call.host
+  local takes_over = call.other_zone and job.definition.host ~= call.host
   local may_cover_next = takes_over and job.last.due > call.due
   if not restarts and (not replaces or may_cover_next) then return since end
   local revives_failure = call.attempts > attempts and calls.used_attempts(call) >= attempts

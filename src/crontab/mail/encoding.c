@@ -185,10 +185,11 @@ encoding_encode(enum encoding e, char *dst, size_t size, struct span *rest)
 
 	if (e == ENCODING_QUOTED)
 		return quoted_encode(dst, size, rest);
-	while (rest->len > 0 && size - len > BASE64_LINE) {
-		for (size_t end = len + BASE64_LINE; len < end && rest->len > 0;
-		    len += 4)
+	while (rest->len > 0 && len + BASE64_LINE < size) {
+		for (size_t n = 0; n < BASE64_LINE && rest->len > 0; n += 4) {
 			encode_group(dst + len, rest);
+			len += 4;
+		}
 		dst[len++] = '\n';
 	}
 	return len;

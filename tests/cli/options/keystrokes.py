@@ -172,8 +172,8 @@ def key_prefix(names, known):
     if names not in known:
         known[names] = f"p{os.getpid()}-{len(known)}"
         for name in names:
-            subprocess.run([os.environ["NETFLOCK"], "acquire", "--prefix", known[names], "--ttl", "1h", "--", name],
-                           check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            subprocess.run([os.environ["NETFLOCK"], "run", "--prefix", known[names], "--min-hold", "1h", "--", name,
+                            "true"], check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     return known[names]
 
 

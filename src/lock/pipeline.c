@@ -188,7 +188,7 @@ static enum result
 send_batch(struct operator *a, struct failure *f)
 {
 	struct pipeline *p = &a->pipeline;
-	struct batch b = { .session = a->session };
+	static struct batch b; /* too large for a small stack */
 	struct session_batch all = { .requests = b.requests,
 		.reply_ns = a->io_ns,
 		.each = take,
@@ -196,6 +196,8 @@ send_batch(struct operator *a, struct failure *f)
 	struct failure why = { .status = STATUS_INTERNAL };
 	enum result result;
 
+	b.session = a->session;
+	b.count = 0;
 	fill(&b, p->head);
 	all.count = b.count;
 	/* One refusal after another must not keep the batch from being sent. */

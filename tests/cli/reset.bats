@@ -306,7 +306,7 @@ reset_goes_on() {
 	holder=$PID
 	wait_until test -e "$up"
 	sleep "$(lasting 500)e-3" # or b might have got another holder since
-	reset_begins 2 "$lock.a" "$lock.b"
+	reset_begins 3 "$lock.a" "$lock.b" # both are read, and then b again
 	: >"$up.end"
 	finish "$holder"
 	assert_status 76

@@ -303,7 +303,8 @@ variables_changed() { sed -nE '/ pids\[\] = /,/;/p' "$HERE/src/run/environment.c
 	keys() { python3 -c 'import json, sys; v = json.load(sys.stdin)
 for word in sys.argv[1:]: v = v[int(word) if word.isdigit() else word]
 print(*v, sep="\n")' "$@"; }
-	assert_same "$(keys 0 <<<"$json")" "$(json_list '^\.It Li (.*)')" "keys of a lock" status "the manual"
+	# crontab_repair.bats has the keys that only some jobs have.
+	assert_same "$(keys 0 <<<"$json"; printf '%s\n' attempts_left source)" "$(json_list '^\.It Li (.*)')" "keys of a lock" status "the manual"
 	assert_same "$(keys 0 holders 0 <<<"$json")" "$(json_item holders)" "keys of a holder" status "the manual"
 	assert_same "$(keys 0 queue 0 <<<"$json")" "$(json_item queue)" "keys of a waiter" status "the manual"
 	assert_same "$("$NETFLOCK" status --json "$lock" | keys 0 last_run)" "$(json_item last_run)" "keys of the last run" status "the manual"

@@ -16,9 +16,8 @@ struct pipeline_entry {
 	const char *name;
 	const struct script *script;
 	size_t nkeys, argc;
-	size_t step; /* its position among the requests for NAME */
-	bool
-	    follows; /* it must run after the previous entry, on the same key */
+	size_t step;	/* its position among the requests for NAME */
+	bool follows;	/* it runs after the previous entry, on the same key */
 	bool is_needed; /* this step was needed for some name */
 	bool was_lost;
 	struct reply *reply; /* either of these is its answer */

@@ -290,8 +290,8 @@ schedule_cycle(struct span text, struct zone_cycle other)
 	struct expression e;
 
 	while (next_expression(&e, &text)) {
-		int own = expression_period(&e),
-		    common = other.period > 0 ? own : 0;
+		int own = expression_period(&e);
+		int common = other.period > 0 ? own : 0;
 
 		while (common != 0 && common % other.period != 0)
 			common += own;

@@ -49,8 +49,7 @@ struct zone_cycle {
  */
 uint64_t zone_fingerprint(const char *name, const char *rule,
     struct zone_cycle cycle, int64_t now_ms);
-/* NAME for a message, with its RULE if the name does not tell it from
- * OTHER_NAME. */
+/* NAME for a message, with its RULE if it misleads or equals OTHER_NAME. */
 #define ZONE_LABEL (2 * ZONE_TEXT + 4)
 char *zone_label(char dst[static ZONE_LABEL], const char *name,
     const char *rule, const char *other_name);

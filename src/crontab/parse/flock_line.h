@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Plain lines that rely on a lock of their host (rules.md: a line with flock).
- */
+/* Plain lines that rely on a local lock (rules.md: a line with flock). */
 #ifndef CRONTAB_FLOCK_LINE_H
 #define CRONTAB_FLOCK_LINE_H
 

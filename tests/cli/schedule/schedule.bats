@@ -122,15 +122,15 @@ teardown() {
 }
 
 @test "calls wait for a lock that is not held by their own job, and one of them runs" {
-	local row holder options pids
+	local row rival options pids
 	# The name and options of the holder, and the options of the calls
 	for row in "$lock|" "$lock -s|--slots 1" "$lock|--connect-timeout 5s" "$lock --min-hold 1ms|" "db|--with db" \
 		"other --schedule @daily --with db|--with db" "other --schedule @daily --with $lock|"; do
-		read -ra holder <<<"${row%|*}"
+		read -ra rival <<<"${row%|*}"
 		read -ra options <<<"${row#*|}"
 		$R FLUSHALL
 		: >"$STARTS"
-		hold "${holder[@]}"
+		hold "${rival[@]}"
 		pids=()
 		for _ in 1 2; do
 			background "$NETFLOCK" --schedule "$NIGHTLY" "${options[@]}" "$lock" -c 'echo ran >>"$STARTS"'

@@ -140,7 +140,10 @@ TEST(a_command_does_not_start_in_the_wrong_directory)
 	assert_int_equal(start(), -1);
 	t.command.path = NULL;
 	assert_int_equal(command_find(&t.command, &t.failure), -1);
-	check_failure(STATUS_NOEXEC, "cannot run in HOME '/bin/sh'", ENOTDIR);
+	assert_string_equal(t.failure.text,
+	    "cannot run in HOME '/bin/sh': Not a directory (set HOME in the "
+	    "crontab)");
+	assert_int_equal(t.failure.status, STATUS_NOEXEC);
 }
 
 TEST(a_fork_is_repeated_only_at_a_limit_and_before_the_renewal)

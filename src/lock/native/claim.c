@@ -302,6 +302,7 @@ claim_parse(
 	struct definition d;
 	bool stored = text.len > 0;
 	bool valid = take_claim(&last, &text) && take_claim(&before, &text);
+	bool may_be_retried = valid && last.count > 0 && last.status != 0;
 
 	/* A retired job has no definition. */
 	s->dropped = valid && text.len == 0 && last.fence == in->fence;
@@ -317,7 +318,8 @@ claim_parse(
 	s->of_crontab = d.since >= 0;
 	s->since = d.since;
 	s->attempts = d.attempts;
-	s->superseded_at = schedule_next(&d.schedule, last.due);
+	if (may_be_retried)
+		s->superseded_at = schedule_next(&d.schedule, last.due);
 	s->last = last;
 	s->before = before;
 	s->result = d.result;
@@ -325,6 +327,6 @@ claim_parse(
 	s->next_due = schedule_next(&d.schedule,
 	    d.since > last.due ? d.since - 1 : last.due - (last.count == 0));
 	pauses_apply(in, &d.schedule, pauses);
-	return (last.count > 0 && last.status != 0) ||
+	return may_be_retried ||
 	       (d.result.at >= last.fence / 1000 && d.result.status != 0);
 }

@@ -438,7 +438,7 @@ migrating() {
 
 @test "maintenance: a held lock keeps a job out until it is released" {
 	use_calendar
-	use_crontab "$(block same-minute)"
+	use_crontab "$(block same-minute)" 'netflock ' 'netflock -n '
 	at 1 2 0
 	in_place sh -c "$(block pause-lock 1)"
 	tick 1 3 0 1 1

@@ -61,11 +61,13 @@ def _(w):
                                           ('amend', as_many, 1, now), ('replace', fewer, 1, now),
                                           ('replace', old, 1, None), ('replace', old, 2, 6),
                                           ('amend', same_times, 1, 6),
-                                          ('replace', old.replace('UTC0', 'CET-1'), 1, now)):
+                                          ('replace', old.replace('UTC0', 'CET-1'), 1, 6)):
         w.do('SET', KEY, f'7 0 - 0 - 7 0 - 0 - {old}\nweb2 since 6/1')
         equal(enlist(w, action, call(7, attempts, rule)), ['done' if since == now else 'unclaimed'])
         equal(definition(w), f'{rule}\nweb1 since {since}/{attempts}' if since else f'{old}\nweb2 since 6/1')
         equal(stored(w).split()[0], str(now if since == now else 7))
+    # Another zone is an edit only on the host of the definition.
+    equal([enlist(w, 'replace', call(7, 1, old)), definition(w)], [['done'], f'{old}\nweb1 since {now}/1'])
     equal(enlist(w, 'describe'), ['done', '@daily;@weekly'])
     store(w, '7 1 0 1 a')
     equal([enlist(w, 'replace', call(8)), definition(w)], [['unclaimed'], RULE + '\nweb1'])

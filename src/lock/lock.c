@@ -156,11 +156,26 @@ lock_result(enum result r, const struct failure *f)
 	return r == RESULT_REFUSED ? RESULT_FAILED : r;
 }
 
+/*
+ * A new connection may lead to a replica or a snapshot that lacks the latest
+ * renewal.  The lease that it had is then no evidence about its clock.
+ */
+static void
+note_new_lease(struct lock *lock, struct lock_outcome *out)
+{
+	unsigned generation = session_generation(lock->session);
+
+	if (generation != lock->lease_generation)
+		out->server_left_ms = -1;
+	lock->lease_generation = generation;
+}
+
 enum result
 lock_do(struct lock *lock, const struct lock_call *call,
     struct lock_outcome *out)
 {
 	enum lock_event event = LOCK_SLEPT;
+	int64_t lease_end = lock->lease_end;
 	enum result result;
 
 	*out = (struct lock_outcome){ .server_left_ms = -1 };
@@ -171,6 +186,8 @@ lock_do(struct lock *lock, const struct lock_call *call,
 			return RESULT_INTERRUPTED;
 		event = lock_sleep(lock, DEADLINE_NEVER, true);
 	}
+	if (lock->session != NULL && lock->lease_end != lease_end)
+		note_new_lease(lock, out);
 	out->unsettled =
 	    lock->session != NULL && session_is_unsettled(lock->session);
 	return lock_result(result, &out->failure);

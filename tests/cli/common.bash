@@ -446,6 +446,8 @@ now() {
 	read -r up _ </proc/uptime
 	echo $((BOOTED + ${up/./}0))
 }
+has_come() { [ "$(now)" -ge "$1" ]; }
+let_pass() { wait_until has_come $(($(now) + $1)); }
 # Never ahead of another clock: /proc/uptime counts in 10 ms.
 BOOTED=${EPOCHREALTIME/./}
 read -r UPTIME _ </proc/uptime

@@ -65,9 +65,6 @@ slow_names() {
 	silent_names "$@"
 }
 
-has_come() { [ "$(now)" -ge "$1" ]; }
-let_pass() { wait_until has_come $(($(now) + $1)); }
-
 renewing() { $R PUBSUB CHANNELS "netflock:{$lock}:*" | grep -q .; }
 # A holder with a job that beats, TERM or not, and says what it says in $ERR.
 beat() {

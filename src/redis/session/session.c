@@ -223,6 +223,12 @@ session_server_id(const struct session *s)
 	return s->locator->changes;
 }
 
+unsigned
+session_generation(const struct session *s)
+{
+	return s->locator->generation;
+}
+
 bool
 session_is_open(const struct session *s)
 {

@@ -267,6 +267,8 @@ bool session_may_move(const struct session *s);
 int64_t session_promoted_at(const struct session *s);
 /* A number that changes whenever requests begin to go to another server. */
 unsigned session_server_id(const struct session *s);
+/* A number that also changes when the connection for requests is lost. */
+unsigned session_generation(const struct session *s);
 
 bool session_is_open(const struct session *s);
 /*

@@ -117,7 +117,6 @@ wanted() { $R GET "netflock:{$lock}:done" | head -c 13; }
 	assert_between "$(wanted)" $((first + 1800 - $(stretch 10))) 9999999999999
 }
 
-later() { [ "$(now)" -ge "$1" ]; }
 @test "a waiter that is skipped after the period has passed says that the next run is allowed now" {
 	local period began
 	period=$(lasting 2000)
@@ -125,7 +124,7 @@ later() { [ "$(now)" -ge "$1" ]; }
 	began=$(now)
 	background "$NETFLOCK" --once-per "${period}ms" "$lock" -- false
 	wait_for_waiters 1
-	wait_until later $((began + period))
+	wait_until has_come $((began + period))
 	release_holder
 	finish
 	assert_status 75
@@ -139,11 +138,11 @@ later() { [ "$(now)" -ge "$1" ]; }
 	background job --once-per 3s
 	wait_for_waiters 1
 	began=$(now)
-	wait_until later $((began + 2000))
+	wait_until has_come $((began + 2000))
 	release_holder "$HOLDER" 1
 	finish
 	assert_status 0
-	wait_until later $((began + 3000))
+	wait_until has_come $((began + 3000))
 	job --once-per 3s
 	assert_equal "$(ran)" 2
 }

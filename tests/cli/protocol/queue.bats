@@ -318,14 +318,13 @@ hand_over() {
 	line_up 5
 	$R CONFIG RESETSTAT >/dev/null
 	began=$(now)
-	wait_until passed $((began + 3000))
+	wait_until has_come $((began + 3000))
 	# The holder renews every 10 s; a waiter asks every 30 s.
 	assert_between "$(scripts_run)" 0 2 "scripts run in 3 s with 5 waiters"
 	for n in 1 2 3 4 5; do kill "${WAITER[n]}"; done
 	for n in 1 2 3 4 5; do finish "${WAITER[n]}"; done
 	release_holder
 }
-passed() { [ "$(now)" -ge "$1" ]; }
 
 @test "what a lock leaves in the server lasts a week, and a queue as long as somebody waits" {
 	hold "$lock"

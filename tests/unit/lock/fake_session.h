@@ -160,6 +160,7 @@ FAKE_GETTER(bool, session_is_unsettled, fake.unsettled)
 FAKE_GETTER(bool, session_has_sentinels, fake.sentinels)
 FAKE_GETTER(bool, session_may_move, fake.may_move)
 FAKE_GETTER(unsigned, session_server_id, fake.server_id)
+FAKE_GETTER(unsigned, session_generation, fake.server_id)
 FAKE_GETTER(int64_t, session_promoted_at, fake.promoted_at)
 
 void session_keep(struct session *s) { s->kept = true; }

@@ -27,4 +27,10 @@ session_may_move(const struct session *s)
 	return s->may_move;
 }
 
+unsigned
+session_generation(const struct session *)
+{
+	return 0;
+}
+
 #endif

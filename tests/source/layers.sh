@@ -104,8 +104,8 @@ layers() {
 	echo 'base/secrets    password files, and masking'
 	echo 'base/os         /proc, processes, threads, programs'
 	echo 'base/time       deadlines, durations, schedules, time zones'
-	echo 'base/error      failures, exit statuses, the limits of input'
 	echo 'base/text       strings, numbers, JSON, patterns'
+	echo 'base/error      failures, exit statuses, the heap, the limits of input'
 }
 
 # Files below DIRECTORY that belong to no layer.

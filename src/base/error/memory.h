@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Heap allocation that cannot fail.  Without memory, the process prints one
+ * line and exits with STATUS_OS.  Under a lock that is as safe as a SIGKILL
+ * (design.md: mutual supervision).  Every result is for free(3).
+ *
+ * ENOMEM from the kernel, as from fork(2) or mmap(2), is an ordinary error.
+ */
+#ifndef MEMORY_H
+#define MEMORY_H
+
+#include <stddef.h>
+
+/* Check POINTER, the result of a library function that allocates. */
+[[nodiscard, gnu::returns_nonnull]] void *memory_need(void *pointer);
+/* COUNT zeroed items of SIZE bytes.  COUNT may be 0. */
+[[nodiscard, gnu::returns_nonnull]] void *memory_zeroed(
+    size_t count, size_t size);
+/* Make room for one more item.  ARRAY has COUNT, and has only grown here. */
+[[nodiscard, gnu::returns_nonnull]] void *memory_grow(
+    void *array, size_t count, size_t size);
+[[nodiscard, gnu::returns_nonnull, gnu::format(printf, 1, 2)]] char *
+memory_format(const char *format, ...);
+
+#endif

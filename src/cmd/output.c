@@ -32,9 +32,9 @@ latest(const struct snapshot_runs *runs, unsigned filter)
 
 /* A terminal gets no control characters but newlines and tabs. */
 static void
-escape(struct text *out, struct snapshot_text output)
+escape(struct text *out, struct span output)
 {
-	const char *at = output.data, *end = at + output.len;
+	const char *at = output.at, *end = at + output.len;
 
 	for (const char *p = at; p < end; p++) {
 		if (*p != '\n' && *p != '\t')
@@ -86,14 +86,14 @@ output_print(
 	    run == failure	       ? "the latest failure"
 	    : run == latest(runs, ANY) ? "the latest run"
 				       : "an earlier run",
-	    run->status, (int)run->owner.host.len, run->owner.host.data,
+	    run->status, (int)run->owner.host.len, run->owner.host.at,
 	    print_time(ended, run->ended),
 	    failure != NULL && run != failure ? "; the last failure kept none"
 					      : "");
 	if (isatty(STDOUT_FILENO))
 		escape(&out, run->output);
 	else
-		text_add(&out, run->output.data, run->output.len);
+		text_add(&out, run->output.at, run->output.len);
 	(void)print_out(&out, &status);
 	text_free(&out);
 	return status;

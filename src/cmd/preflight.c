@@ -33,7 +33,7 @@ static bool
 is_run_of(const struct snapshot *lock, const struct snapshot_holder *h,
     const char *name)
 {
-	struct snapshot_text job = AS_NAME(lock);
+	struct span job = AS_NAME(lock);
 	size_t at = 0;
 
 	/* Of several locks, the first one names the job. */

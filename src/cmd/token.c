@@ -72,7 +72,7 @@ find(struct lookup *l)
 		if (!has_token(holder, l->token))
 			continue;
 		l->holder = holder;
-		memcpy(l->id, holder->id.data, holder->id.len);
+		memcpy(l->id, holder->id.at, holder->id.len);
 	}
 	return STATUS_OK;
 }
@@ -204,7 +204,7 @@ renew(struct lookup *l)
 		message_say(MESSAGE_WARNING, l->name,
 		    "not extended: the lease ends in %s, as before; give renew "
 		    "the same --ttl as acquire",
-		    AS_DURATION(l->holder->lease_ms).data);
+		    AS_DURATION(l->holder->lease_ms).at);
 	return STATUS_OK;
 }
 

@@ -55,12 +55,12 @@ roster_free(struct roster *r)
 	text_free(&r->pause.text);
 	text_free(&r->pause.by);
 	text_free(&r->pause.why);
-	lines_free(&r->names);
+	strings_free(&r->names);
 	text_free(&r->catalog);
-	lines_free(&r->unlisted);
-	lines_free(&r->of_standbys);
+	strings_free(&r->unlisted);
+	strings_free(&r->of_standbys);
 	text_free(&r->stamp);
-	lines_free(&r->draining);
+	strings_free(&r->draining);
 	for (size_t i = 0; i < ROSTER_SOURCE_TEXTS; i++)
 		text_free(&r->sources[i]);
 	*r = (struct roster){ .name = r->name };

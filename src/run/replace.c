@@ -54,17 +54,17 @@ static const char *
 describe(char *dst, size_t size, const struct snapshot_holder *h)
 {
 	const struct snapshot_owner *o = &h->owner;
-	const struct snapshot_text *known =
+	const struct span *known =
 	    o->command.len > 0 ? &o->command : &h->token;
 
 	if (o->host.len == 0)
 		snprintf(dst, size, "a program (%.*s)", (int)known->len,
-		    known->data);
+		    known->at);
 	else
 		snprintf(dst, size, "%.*s@%.*s pid %.*s (%.*s)",
-		    (int)o->user.len, o->user.data, (int)o->host.len,
-		    o->host.data, (int)o->pid.len, o->pid.data,
-		    (int)o->command.len, o->command.data);
+		    (int)o->user.len, o->user.at, (int)o->host.len,
+		    o->host.at, (int)o->pid.len, o->pid.at,
+		    (int)o->command.len, o->command.at);
 	return dst;
 }
 
@@ -100,13 +100,13 @@ is_claimed(const struct snapshot *in, const struct lock_request *want)
 	if (want->schedule == NULL || want->rerun)
 		return false;
 	for (size_t i = 0; i < in->holder_count; i++) {
-		struct snapshot_text job = { in->name, in->name_len };
+		struct span job = { in->name, in->name_len };
 		size_t at = 0;
 
 		/* Of several locks, the first one names the job. */
 		(void)snapshot_name(&in->holders[i].names, &at, &job);
 		if (in->holders[i].due >= want->due_ms &&
-		    span_is((struct span){ job.data, job.len }, want->name))
+		    span_is((struct span){ job.at, job.len }, want->name))
 			return true;
 	}
 	return false;
@@ -133,10 +133,10 @@ find_successor(const struct snapshot *in, const struct lock *lock)
 			return &h->owner;
 	}
 	for (size_t i = 0; i < in->waiter_count; i++) {
-		struct snapshot_text token = in->waiters[i].token;
+		struct span token = in->waiters[i].token;
 
 		if (span_is(
-			(struct span){ token.data, token.len }, lock->token))
+			(struct span){ token.at, token.len }, lock->token))
 			behind = i + 1;
 	}
 	for (; behind < in->waiter_count; behind++) {
@@ -187,7 +187,7 @@ stop_holders(struct pass *p, const struct snapshot *in, struct failure *f)
 			break;
 		if (!runs(h) || is_program(h))
 			continue;
-		snprintf(id, sizeof(id), "%.*s", (int)h->id.len, h->id.data);
+		snprintf(id, sizeof(id), "%.*s", (int)h->id.len, h->id.at);
 		message_note(
 		    in->name, "stopping %s", describe(who, sizeof(who), h));
 		removal.name = in->name;
@@ -210,9 +210,9 @@ take(struct pass *p, const char *name, struct failure *f)
 	newer = find_successor(&in, p->lock);
 	if (newer != NULL) {
 		failure_set(f, STATUS_BUSY, "replaced by %.*s@%.*s pid %.*s",
-		    (int)newer->user.len, newer->user.data,
-		    (int)newer->host.len, newer->host.data,
-		    (int)newer->pid.len, newer->pid.data);
+		    (int)newer->user.len, newer->user.at,
+		    (int)newer->host.len, newer->host.at,
+		    (int)newer->pid.len, newer->pid.at);
 		result = RESULT_SENT_HOME;
 	} else if (!p->again) {
 		result = spare_others(&in, p->lock->want.limit, f);

@@ -112,11 +112,11 @@ check_stored(const struct schedule *s, int64_t now)
 }
 
 static void
-check_hostile(struct snapshot_text text, int64_t now)
+check_hostile(struct span text, int64_t now)
 {
 	struct snapshot in;
 	const struct snapshot_schedule *s = &in.schedule;
-	struct snapshot_text claims = record_until(&text, '\f');
+	struct span claims = record_until(&text, '\f');
 	struct view view;
 	struct text out = { 0 };
 	struct json json = { .out = &out };
@@ -169,8 +169,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			check_stored(&s, now);
 		}
 	}
-	check_hostile(
-	    (struct snapshot_text){ (const char *)in.data, in.size }, now);
+	check_hostile((struct span){ (const char *)in.data, in.size }, now);
 	free(seconds);
 	free(zone);
 	free(word);

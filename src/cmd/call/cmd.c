@@ -43,9 +43,9 @@ cmd_advise_match(char dst[static ADVICE_SIZE], const struct connection *server,
 }
 
 bool
-cmd_equal(struct snapshot_text text, const char *string)
+cmd_equal(struct span text, const char *string)
 {
-	return span_is((struct span){ text.data, text.len }, string);
+	return span_is((struct span){ text.at, text.len }, string);
 }
 
 bool
@@ -93,12 +93,12 @@ cmd_by(char *dst, size_t size, const struct caller *caller)
 }
 
 int
-cmd_refuse_key(const char *name, struct snapshot_text key,
-    struct snapshot_text type, const char *what)
+cmd_refuse_key(const char *name, struct span key,
+    struct span type, const char *what)
 {
 	message_error(name, "key '%.*s' is a %.*s, not a %s of this version of "
 	    "netflock",
-	    (int)key.len, key.data, (int)type.len, type.data, what);
+	    (int)key.len, key.at, (int)type.len, type.at, what);
 	return STATUS_CONFIG;
 }
 

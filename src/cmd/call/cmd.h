@@ -75,8 +75,8 @@ void cmd_ignore_write_signals(void);
 /* Say why it failed, of the lock NAME or of none; returns the exit status. */
 int cmd_fail(const char *name, const struct failure *f);
 /* The same for a KEY of the lock NAME that is a TYPE, and no WHAT of ours. */
-int cmd_refuse_key(const char *name, struct snapshot_text key,
-    struct snapshot_text type, const char *what);
+int cmd_refuse_key(
+    const char *name, struct span key, struct span type, const char *what);
 /* Who we are, for whoever loses a lock: "ann@web1".  Returns DST. */
 char *cmd_by(char *dst, size_t size, const struct caller *caller);
 /* The same for the lock NAME, which is held anonymously (lock/snapshot.h). */
@@ -90,7 +90,7 @@ void cmd_warn_skipped(const size_t counts[static OPERATOR_SKIPS]);
 const char *cmd_advise_match(char dst[static ADVICE_SIZE],
     const struct connection *server, const char *glob);
 /* Whether TEXT, which a server sent, is STRING. */
-bool cmd_equal(struct snapshot_text text, const char *string);
+bool cmd_equal(struct span text, const char *string);
 /* Whether NAME is short enough for a lock, and BACKEND accepts it. */
 bool cmd_name_fits(const struct lock_backend *backend, const char *name);
 /* Whether NAME, if no lock is called so, stands for those that match. */

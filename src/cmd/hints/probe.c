@@ -25,13 +25,13 @@ struct probe {
 };
 
 static bool
-is_in_chain(const struct probe *p, struct snapshot_text text)
+is_in_chain(const struct probe *p, struct span text)
 {
 	const struct lock lock = { .want.name = p->name,
 		.want.chain = p->spec->caller.chain };
 	char token[TOKEN_ROOM];
 
-	snprintf(token, sizeof(token), "%.*s", (int)text.len, text.data);
+	snprintf(token, sizeof(token), "%.*s", (int)text.len, text.at);
 	return text.len > 0 && lock_is_ancestor(&lock, token);
 }
 

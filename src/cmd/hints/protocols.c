@@ -21,7 +21,7 @@ struct stored_lock {
 };
 
 static struct stored_lock
-read_key_lock(const char *key, struct snapshot_text value)
+read_key_lock(const char *key, struct span value)
 {
 	const struct key_kind *kind = &key_kind_python_redis_lock;
 	struct stored_lock lock = { 0 };
@@ -44,11 +44,11 @@ read_key_lock(const char *key, struct snapshot_text value)
 static bool
 has_sharers(const struct record *record)
 {
-	return memchr(record->shared.data, ',', record->shared.len) != NULL;
+	return memchr(record->shared.at, ',', record->shared.len) != NULL;
 }
 
 static struct stored_lock
-read_lock(const char *prefix, const char *key, struct snapshot_text value)
+read_lock(const char *prefix, const char *key, struct span value)
 {
 	size_t start = strlen(prefix), end = strlen(key) - 1;
 	struct stored_lock lock = { 0 };
@@ -97,12 +97,12 @@ is_protocol(const struct lock_backend *backend)
 	return lock_backends[i] != NULL;
 }
 
-static struct snapshot_text
+static struct span
 value_of(const struct key_peek *peek, size_t i)
 {
 	const struct key_peek_value *value = &peek->values[i];
 
-	return (struct snapshot_text){ value->data, value->len };
+	return (struct span){ value->data, value->len };
 }
 
 /* The key of a netflock lock is also the name of a channel. */

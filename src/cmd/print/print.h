@@ -15,7 +15,7 @@ struct url;
 struct table_cell;
 
 /*
- * Add up to eight parts to OUT.  A struct snapshot_text is escaped, and may have
+ * Add up to eight parts to OUT.  A struct span is escaped, and may have
  * NULs; a string is ours, and is added as it is.  There is no format that could
  * disagree with them.  The texts of the AS_ macros last until the block ends.
  */
@@ -24,7 +24,7 @@ struct table_cell;
 	    PRINT_3, PRINT_2, PRINT_1, none)(out, __VA_ARGS__)
 #define PRINT_PICK(a, b, c, d, e, f, g, h, macro, ...) macro
 #define PRINT_1(out, part)                                 \
-	_Generic((part), struct snapshot_text: print_text, \
+	_Generic((part), struct span: print_text, \
 	    const char *: text_put, char *: text_put)(out, part)
 #define PRINT_2(out, part, ...) (PRINT_1(out, part), PRINT_1(out, __VA_ARGS__))
 #define PRINT_3(out, part, ...) (PRINT_1(out, part), PRINT_2(out, __VA_ARGS__))
@@ -35,13 +35,13 @@ struct table_cell;
 #define PRINT_8(out, part, ...) (PRINT_1(out, part), PRINT_7(out, __VA_ARGS__))
 
 #define AS_TEXT(string) print_string_text(string)
-#define AS_NAME(lock) ((struct snapshot_text){ (lock)->name, (lock)->name_len })
+#define AS_NAME(lock) ((struct span){ (lock)->name, (lock)->name_len })
 /* "3m12s", and "2026-11-21 09:41:38" in UTC; "?" if MS is unknown. */
 #define AS_DURATION(ms) AS_TEXT(print_duration((char[PRINT_ROOM]){ 0 }, ms))
 #define AS_TIME(ms) AS_TEXT(print_time((char[PRINT_ROOM]){ 0 }, ms))
 #define PRINT_ROOM 64
 
-struct snapshot_text print_string_text(const char *string);
+struct span print_string_text(const char *string);
 const char *print_duration(char dst[static PRINT_ROOM], int64_t ms);
 const char *print_time(char dst[static PRINT_ROOM], int64_t ms);
 /* As state_text(), but a terminal gets "running [N]" for a plain job. */
@@ -59,7 +59,7 @@ void print_reset_by(struct text *out, const struct snapshot_holder *h);
 	{ .title = "NAME", .least = 8, .middle = true, .yields = 1, \
 		.stays = true }
 /* HOST, escaped.  A narrow table drops its domain. */
-void print_host_cell(struct table_cell *cell, struct snapshot_text host);
+void print_host_cell(struct table_cell *cell, struct span host);
 /* "ops@db3:4711".  A narrow table drops the domain, the pid, and the user. */
 void print_who_cell(struct table_cell *cell, const struct snapshot_owner *who);
 #define PRINT_WHO_CAP .cap = 24, .cut = 16 /* of a column of such cells */
@@ -75,11 +75,11 @@ bool print_others(struct text *out, const char *lead,
     const struct snapshot *lock, const struct snapshot_names *names);
 /* "key 'x' is a string, not a lock of netflock", escaped. */
 void print_problem(struct text *out, const struct snapshot *lock);
-void print_text(struct text *out, struct snapshot_text what);
+void print_text(struct text *out, struct span what);
 /* "user", "host", "pid" and "command"; a text that is empty is null. */
 void print_json_owner(struct json *j, const struct snapshot_owner *who);
 void print_json_text(
-    struct json *j, const char *key, struct snapshot_text what);
+    struct json *j, const char *key, struct span what);
 /*
  * How a run ended: "0", "76 lost", "76 reset", "running", "stopping", "vanished
  * reset", "reset"; and as "state", "status" and "reset".

@@ -195,7 +195,7 @@ client_enlist(struct client *client, struct roster_job *jobs, size_t count)
 
 bool
 client_select(struct client *client, enum roster_action action,
-    const struct lines *names, struct text *out)
+    const struct strings *names, struct text *out)
 {
 	struct roster_job *jobs = calloc(names->count + 1, sizeof(*jobs));
 	bool answered;

@@ -38,7 +38,7 @@ bool client_enlist(
     struct client *client, struct roster_job *jobs, size_t count);
 /* Add a line to OUT for each of NAMES for which ACTION is not ROSTER_DONE. */
 bool client_select(struct client *client, enum roster_action action,
-    const struct lines *names, struct text *out);
+    const struct strings *names, struct text *out);
 /* As client_ask(), but it gives up soon, and that is no failure of the pass. */
 bool client_notify(struct client *client, struct roster_request q);
 /*

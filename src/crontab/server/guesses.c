@@ -78,7 +78,7 @@ void
 guesses_report(const struct guesses *g)
 {
 	struct client own = client_clone(g->client);
-	const struct lines *answers = &own.roster.names;
+	const struct strings *answers = &own.roster.names;
 	const char *crontab = own.call->name;
 	size_t next = 0;
 

@@ -24,7 +24,7 @@ struct key_kind {
 	const char *token;  /* that of "NAME:DIGITS" in a generated token; NULL:
 			       the token is the digits alone */
 	/* Whether the library or netflock generates this for the lock NAME. */
-	bool (*is_token)(const char *name, const struct snapshot_text *value);
+	bool (*is_token)(const char *name, const struct span *value);
 	bool always_expires; /* so a key without an expiry is no lock */
 	bool needs_match; /* any key may be a lock: a search needs a pattern */
 	int64_t poll_ms;  /* how often to ask without notifications */
@@ -40,7 +40,7 @@ extern const struct key_kind key_kind_redis_py, key_kind_redilock,
  * or a number unless it EXPIRES.  A NUL follows its bytes.
  */
 bool key_kind_is_data(const struct key_kind *kind, const char *name,
-    const struct snapshot_text *value, bool expires);
+    const struct span *value, bool expires);
 /*
  * Whether the protocol netflock has such a KEY.  Under another --prefix, this
  * finds only the keys whose values could pass for tokens.

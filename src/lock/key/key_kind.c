@@ -11,11 +11,10 @@
 
 /* redis-py's class Lock: the key is the name, and a token is 32 hex digits. */
 static bool
-is_redis_py_token(const char *name, const struct snapshot_text *value)
+is_redis_py_token(const char *name, const struct span *value)
 {
 	(void)name;
-	return value->len == 32 &&
-	       strspn(value->data, "0123456789abcdef") == 32;
+	return value->len == 32 && strspn(value->at, "0123456789abcdef") == 32;
 }
 
 const struct key_kind key_kind_redis_py = { .key = "",
@@ -25,13 +24,13 @@ const struct key_kind key_kind_redis_py = { .key = "",
 
 /* python-redilock: the same, but it unlocks by the name in the token. */
 static bool
-is_redilock_token(const char *name, const struct snapshot_text *value)
+is_redilock_token(const char *name, const struct span *value)
 {
 	char start[TOKEN_ROOM];
 	int len = snprintf(start, sizeof(start), REDILOCK_TOKEN "%s:", name);
 
 	return value->len == (size_t)len + TOKEN_SIZE - 1 &&
-	       memcmp(value->data, start, (size_t)len) == 0;
+	       memcmp(value->at, start, (size_t)len) == 0;
 }
 
 const struct key_kind key_kind_redilock = { .key = "",
@@ -44,13 +43,12 @@ const struct key_kind key_kind_redilock = { .key = "",
 	    "Python programs keep this lock until its lease ends" };
 
 static bool
-is_binary(const struct snapshot_text *value)
+is_binary(const struct span *value)
 {
 	uint32_t character;
 
 	for (size_t at = 0, len; at < value->len; at += len) {
-		len =
-		    utf8_decode(value->data + at, value->len - at, &character);
+		len = utf8_decode(value->at + at, value->len - at, &character);
 		if (len == 0 || character < ' ' || character == 0x7f)
 			return true;
 	}
@@ -59,9 +57,9 @@ is_binary(const struct snapshot_text *value)
 
 /* python-redis-lock: 18 bytes in base64, or in older versions 16 raw ones. */
 static bool
-is_python_redis_lock_token(const char *name, const struct snapshot_text *value)
+is_python_redis_lock_token(const char *name, const struct span *value)
 {
-	struct span text = { value->data, value->len };
+	struct span text = { value->at, value->len };
 	bool is_base64 = span_only(text, "+/") && !is_binary(value);
 
 	return (text.len == 24 && is_base64) ||
@@ -86,9 +84,9 @@ is_record(const char *text)
 
 bool
 key_kind_is_data(const struct key_kind *kind, const char *name,
-    const struct snapshot_text *value, bool expires)
+    const struct span *value, bool expires)
 {
-	const char *text = value->data;
+	const char *text = value->at;
 	bool is_number = text[strspn(text, "+-.0123456789")] == '\0';
 	bool is_json = text[0] == '[' || strchr(text, '"') != NULL;
 

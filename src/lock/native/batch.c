@@ -61,13 +61,13 @@ report_lock(
 	struct operator_walk *walk = b->walk;
 	bool job = b->server->summaries;
 	const char *key = job ? c->keys[PARTS_MAIN] : c->key;
-	struct snapshot_text id = { key, strlen(key) };
+	struct span id = { key, strlen(key) };
 
 	if (!job && in->bad_key.len > 0)
 		id = in->bad_key;
 	else if (!job && c->part != (in->exists ? PARTS_MAIN : PARTS_QUEUE))
 		return;
-	if (!walk->done && seen_add(walk->seen, id.data, id.len))
+	if (!walk->done && seen_add(walk->seen, id.at, id.len))
 		walk->done = !walk->found(walk->arg, in);
 }
 
@@ -317,10 +317,10 @@ look_at_channels(struct batch *b, struct failure *f)
 
 	for (size_t i = 0; i < batch.count; i++) {
 		struct candidate *c = b->asked[i];
-		struct snapshot_text id = c->in.holders[0].id;
+		struct span id = c->in.holders[0].id;
 
 		snprintf(c->channel, sizeof(c->channel), "%s:%.*s",
-		    c->keys[PARTS_MAIN], (int)id.len, id.data);
+		    c->keys[PARTS_MAIN], (int)id.len, id.at);
 		*v++ = "PUBSUB";
 		*v++ = "NUMSUB";
 		*v++ = c->channel;

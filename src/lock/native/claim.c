@@ -91,7 +91,7 @@ claim_is_refusal(const char *word)
 static void
 explain_pause(const char *due, const struct reply *r, struct failure *f)
 {
-	struct snapshot_text by = record_at(r, PAUSED_BY);
+	struct span by = record_at(r, PAUSED_BY);
 	char until[SCHEDULE_TIME], who[512];
 
 	schedule_time(until, reply_integer(reply_at(r, PAUSED_UNTIL), 0));
@@ -107,7 +107,7 @@ enum result
 claim_refusal(
     const struct lock_request *want, const struct reply *r, struct failure *f)
 {
-	struct snapshot_text word = record_at(r, CLAIMED_DUE);
+	struct span word = record_at(r, CLAIMED_DUE);
 	const char *status = reply_text(reply_at(r, CLAIMED_STATUS));
 	int64_t count = reply_integer(reply_at(r, CLAIMED_COUNT), 0);
 	int64_t last = record_number(&word);
@@ -156,11 +156,11 @@ claim_refusal(
 
 /* "HOST", or "HOST since TIME/ATTEMPTS". */
 static void
-parse_origin(struct definition *d, struct snapshot_text line)
+parse_origin(struct definition *d, struct span line)
 {
 	struct span host, time, attempts;
 
-	d->host = (struct span){ line.data, line.len };
+	d->host = (struct span){ line.at, line.len };
 	d->since = -1;
 	d->attempts = 0;
 	host = span_before_last(d->host, ' ', &time);
@@ -168,16 +168,16 @@ parse_origin(struct definition *d, struct snapshot_text line)
 		return;
 	d->host = host;
 	time = span_until(time, "/", &attempts);
-	d->since = record_time(&(struct snapshot_text){ time.at, time.len });
+	d->since = record_time(&(struct span){ time.at, time.len });
 	attempts = span_from(attempts, 1);
 	d->attempts =
-	    record_number(&(struct snapshot_text){ attempts.at, attempts.len });
+	    record_number(&(struct span){ attempts.at, attempts.len });
 }
 
 static bool
-parse_definition(struct definition *d, struct snapshot_text text)
+parse_definition(struct definition *d, struct span text)
 {
-	struct snapshot_text line = record_until(&text, '\n');
+	struct span line = record_until(&text, '\n');
 
 	parse_origin(d, record_until(&text, '\n'));
 	d->result.at = record_time(&text);
@@ -186,8 +186,8 @@ parse_definition(struct definition *d, struct snapshot_text text)
 	record_take(d->rule, sizeof(d->rule), &line, ' ');
 	record_take(d->zone, sizeof(d->zone), &line, ' ');
 	return d->grace_ms >= 0 &&
-	       schedule_parse(&d->schedule,
-		   (struct span){ line.data, line.len }, NULL) == 0;
+	       schedule_parse(
+		   &d->schedule, (struct span){ line.at, line.len }, NULL) == 0;
 }
 
 static bool
@@ -204,8 +204,8 @@ has_same_due_times(const struct lock_request *want, const struct definition *d)
 }
 
 static void
-compare_definition(const struct lock_request *want,
-    struct snapshot_text definition, struct failure *warning)
+compare_definition(const struct lock_request *want, struct span definition,
+    struct failure *warning)
 {
 	const struct schedule *s = want->schedule;
 	char own[ZONE_LABEL], other[ZONE_LABEL];
@@ -266,9 +266,9 @@ claim_compare(const struct lock_request *want, const struct reply *r,
 
 /* Returns whether it is well formed. */
 static bool
-take_claim(struct snapshot_claim *c, struct snapshot_text *left)
+take_claim(struct snapshot_claim *c, struct span *left)
 {
-	struct snapshot_text id;
+	struct span id;
 
 	c->due = record_number(left);
 	c->count = record_number(left);
@@ -278,13 +278,13 @@ take_claim(struct snapshot_claim *c, struct snapshot_text *left)
 	if (c->due < 0 || c->count < 0 || c->fence < 0 || id.len == 0)
 		return false;
 	(void)record_until(&id, '/');
-	c->was_stopped = span_is((struct span){ id.data, id.len }, "stopped");
+	c->was_stopped = span_is((struct span){ id.at, id.len }, "stopped");
 	c->tolerated_status = record_number(&id);
 	return true;
 }
 
 bool
-claim_is_of_crontab(struct snapshot_text text)
+claim_is_of_crontab(struct span text)
 {
 	struct definition d;
 
@@ -294,8 +294,7 @@ claim_is_of_crontab(struct snapshot_text text)
 }
 
 bool
-claim_parse(
-    struct snapshot *in, struct snapshot_text text, struct snapshot_text pauses)
+claim_parse(struct snapshot *in, struct span text, struct span pauses)
 {
 	struct snapshot_schedule *s = &in->schedule;
 	struct snapshot_claim last, before;

@@ -47,9 +47,8 @@ void claim_compare(const struct lock_request *want, const struct reply *r,
  * may have failed.  Then its health is right only if its holders, summary and
  * history were read at the same moment.
  */
-bool claim_parse(struct snapshot *in, struct snapshot_text text,
-    struct snapshot_text pauses);
+bool claim_parse(struct snapshot *in, struct span text, struct span pauses);
 /* What claim_parse() would set "of_crontab" to. */
-bool claim_is_of_crontab(struct snapshot_text text);
+bool claim_is_of_crontab(struct span text);
 
 #endif

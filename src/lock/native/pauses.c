@@ -19,11 +19,10 @@ excuses(const struct snapshot_pause *p, const struct snapshot_schedule *job,
 }
 
 void
-pauses_apply(
-    struct snapshot *in, const struct schedule *s, struct snapshot_text text)
+pauses_apply(struct snapshot *in, const struct schedule *s, struct span text)
 {
 	struct snapshot_schedule *job = &in->schedule;
-	struct snapshot_text times, by;
+	struct span times, by;
 	struct snapshot_pause p = { 0 };
 
 	if (text.len == 0)
@@ -45,7 +44,7 @@ pauses_apply(
 	if (!p.current)
 		return;
 	by = record_until(&text, '\n');
-	p.by = snapshot_copy(in, by.data, by.len);
-	p.why = snapshot_copy(in, text.data, text.len);
+	p.by = snapshot_copy(in, by.at, by.len);
+	p.why = snapshot_copy(in, text.at, text.len);
 	job->pause = p;
 }

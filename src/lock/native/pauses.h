@@ -12,6 +12,6 @@ struct schedule;
  * the current pause, and move next_due past the due times that pauses excuse.
  */
 void pauses_apply(
-    struct snapshot *in, const struct schedule *s, struct snapshot_text text);
+    struct snapshot *in, const struct schedule *s, struct span text);
 
 #endif

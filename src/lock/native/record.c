@@ -17,40 +17,40 @@
 
 #define TEXT_MAX 256 /* no client writes longer ones of people */
 
-struct snapshot_text
-record_until(struct snapshot_text *left, char end)
+struct span
+record_until(struct span *left, char end)
 {
-	const char *at = memchr(left->data, end, left->len);
-	struct snapshot_text taken = { left->data,
-		at != NULL ? (size_t)(at - left->data) : left->len };
+	const char *at = memchr(left->at, end, left->len);
+	struct span taken = { left->at,
+		at != NULL ? (size_t)(at - left->at) : left->len };
 	size_t used = taken.len + (at != NULL);
 
-	left->data += used;
+	left->at += used;
 	left->len -= used;
 	return taken;
 }
 
 void
-record_take(char *dst, size_t size, struct snapshot_text *left, char end)
+record_take(char *dst, size_t size, struct span *left, char end)
 {
-	struct snapshot_text field = record_until(left, end);
+	struct span field = record_until(left, end);
 
-	snprintf(dst, size, "%.*s", (int)field.len, field.data);
+	snprintf(dst, size, "%.*s", (int)field.len, field.at);
 }
 
 int64_t
-record_number(struct snapshot_text *left)
+record_number(struct span *left)
 {
-	struct snapshot_text word = record_until(left, ' ');
+	struct span word = record_until(left, ' ');
 
-	return number_parse(word.data, word.len, LIMIT_NUMBER);
+	return number_parse(word.at, word.len, LIMIT_NUMBER);
 }
 
 int64_t
-record_time(struct snapshot_text *left)
+record_time(struct span *left)
 {
-	struct snapshot_text word = record_until(left, ' ');
-	struct span digits = { word.data, word.len };
+	struct span word = record_until(left, ' ');
+	struct span digits = { word.at, word.len };
 
 	(void)span_strip_suffix(&digits, ".0");
 	return number_parse(digits.at, digits.len, LIMIT_NUMBER);
@@ -58,13 +58,13 @@ record_time(struct snapshot_text *left)
 
 /* The keys of all the locks, if there are several. */
 static void
-take_names(struct snapshot_names *names, struct snapshot_text *left)
+take_names(struct snapshot_names *names, struct span *left)
 {
-	names->list = (struct snapshot_text){ left->data, 0 };
+	names->list = (struct span){ left->at, 0 };
 	for (int64_t i = 0; i < names->count && names->count > 1; i++)
 		(void)record_until(left, '\0');
-	if (left->data > names->list.data)
-		names->list.len = (size_t)(left->data - names->list.data) - 1;
+	if (left->at > names->list.at)
+		names->list.len = (size_t)(left->at - names->list.at) - 1;
 }
 
 /* The letters of the notes that a client reads. */
@@ -84,7 +84,7 @@ enum {
 };
 
 static void
-take_result(struct record *r, struct snapshot_text note)
+take_result(struct record *r, struct span note)
 {
 	int64_t tolerated;
 
@@ -97,13 +97,13 @@ take_result(struct record *r, struct snapshot_text note)
 
 /* The output is the last note, and can contain NUL. */
 static void
-take_notes(struct record *r, struct snapshot_text *left)
+take_notes(struct record *r, struct span *left)
 {
-	while (left->len > 0 && left->data[0] != NOTE_OUTPUT) {
-		struct snapshot_text note = record_until(left, '\0');
-		char kind = note.len > 0 ? note.data[0] : '\0';
+	while (left->len > 0 && left->at[0] != NOTE_OUTPUT) {
+		struct span note = record_until(left, '\0');
+		char kind = note.len > 0 ? note.at[0] : '\0';
 
-		note.data += kind != '\0';
+		note.at += kind != '\0';
 		note.len -= kind != '\0';
 		if (kind == NOTE_RESET_BY) {
 			r->reset = true;
@@ -134,41 +134,41 @@ take_notes(struct record *r, struct snapshot_text *left)
 		}
 	}
 	r->has_output = left->len > 0;
-	r->output = (struct snapshot_text){ left->data + r->has_output,
+	r->output = (struct span){ left->at + r->has_output,
 		left->len - r->has_output };
 }
 
 static enum snapshot_kind
-as_kind(struct snapshot_text text)
+as_kind(struct span text)
 {
-	char kind = text.len == 1 ? text.data[0] : 'c';
+	char kind = text.len == 1 ? text.at[0] : 'c';
 
 	return kind == 's'   ? SNAPSHOT_SCRIPT
 	       : kind == 'l' ? SNAPSHOT_LEASE
 			     : SNAPSHOT_COMMAND;
 }
 
-struct snapshot_text
+struct span
 record_text(const struct reply *r)
 {
-	return (struct snapshot_text){ reply_text(r), reply_length(r) };
+	return (struct span){ reply_text(r), reply_length(r) };
 }
 
-struct snapshot_text
+struct span
 record_at(const struct reply *r, size_t i)
 {
 	return record_text(reply_at(r, i));
 }
 
 bool
-record_parse_tail(struct record *r, struct snapshot_text left)
+record_parse_tail(struct record *r, struct span left)
 {
-	struct snapshot_text *const owner[] = { &r->owner.user, &r->owner.host,
+	struct span *const owner[] = { &r->owner.user, &r->owner.host,
 		&r->owner.pid, &r->owner.command, &r->owner.reason };
 	int64_t hold;
 
 	r->tail = left;
-	r->by = r->why = r->survivors = r->cure = (struct snapshot_text){ "", 0 };
+	r->by = r->why = r->survivors = r->cure = (struct span){ "", 0 };
 	r->replaces = r->advisory = r->reset = false;
 	r->status = r->ran_ms = r->waited_ms = r->due = -1;
 	r->failed_status = r->failed_after_ms = -1;
@@ -197,18 +197,18 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 }
 
 bool
-record_parse(struct record *r, struct snapshot_text left)
+record_parse(struct record *r, struct span left)
 {
-	struct snapshot_text edition = record_until(&left, ' '), state;
+	struct span edition = record_until(&left, ' '), state;
 
 	state = record_until(&left, ' ');
-	r->state = state.len == 1 ? state.data[0] : '\0';
+	r->state = state.len == 1 ? state.at[0] : '\0';
 	r->fence = record_number(&left);
 	r->ends = record_time(&left);
 	r->kept = record_time(&left);
 	r->shared = record_until(&left, ' ');
 	return edition.len == strlen(RECORD_EDITION) &&
-	       memcmp(edition.data, RECORD_EDITION, edition.len) == 0 &&
+	       memcmp(edition.at, RECORD_EDITION, edition.len) == 0 &&
 	       r->state != '\0' && r->fence >= 0 && r->ends >= 0 &&
 	       r->kept >= 0 && record_parse_tail(r, left);
 }
@@ -216,11 +216,11 @@ record_parse(struct record *r, struct snapshot_text left)
 bool
 record_is_of_job(const struct record *r, const char *name)
 {
-	struct snapshot_text job;
+	struct span job;
 	size_t at = 0;
 
 	return !snapshot_name(&r->names, &at, &job) ||
-	       span_is((struct span){ job.data, job.len }, name);
+	       span_is((struct span){ job.at, job.len }, name);
 }
 
 bool
@@ -255,14 +255,14 @@ record_is_kept_after_failure(const struct record *r, int64_t now_ms)
 }
 
 char *
-record_reset_by(char *dst, size_t size, struct snapshot_text why)
+record_reset_by(char *dst, size_t size, struct span why)
 {
-	struct snapshot_text by = record_until(&why, '\n');
+	struct span by = record_until(&why, '\n');
 
 	dst[0] = '\0';
 	if (by.len > 0)
 		snprintf(dst, size, why.len > 0 ? " by %.*s (%.*s)" : " by %.*s",
-		    (int)by.len, by.data, (int)why.len, why.data);
+		    (int)by.len, by.at, (int)why.len, why.at);
 	return dst;
 }
 
@@ -348,13 +348,13 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 }
 
 void
-record_tail_for(struct text *t, struct snapshot_text tail, int64_t ttl_ms)
+record_tail_for(struct text *t, struct span tail, int64_t ttl_ms)
 {
-	struct snapshot_text id = record_until(&tail, ' ');
+	struct span id = record_until(&tail, ' ');
 
 	(void)record_until(&tail, ' ');
 	text_empty(t);
-	text_add(t, id.data, id.len);
+	text_add(t, id.at, id.len);
 	text_format(t, " %" PRId64 " ", ttl_ms);
-	text_add(t, tail.data, tail.len);
+	text_add(t, tail.at, tail.len);
 }

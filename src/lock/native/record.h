@@ -32,48 +32,48 @@ enum {
 struct record {
 	char state;		    /* RECORD_HELD, and so on */
 	int64_t fence, ends, kept;  /* instants: ms, the server's clock */
-	struct snapshot_text shared;
-	struct snapshot_text tail;  /* all that follows */
-	struct snapshot_text id, token;
+	struct span shared;
+	struct span tail;  /* all that follows */
+	struct span id, token;
 	int64_t ttl;		   /* as its client counts it */
 	int64_t limit, cool, keep; /* keep -1: no run */
 	struct snapshot_names names;
 	enum snapshot_kind kind;
 	struct snapshot_owner owner;
 	bool replaces, advisory, reset;
-	struct snapshot_text by, why; /* who did it, and for what reason; or "" */
-	struct snapshot_text survivors, cure; /* see struct lock_survivors */
+	struct span by, why; /* who did it, and for what reason; or "" */
+	struct span survivors, cure; /* see struct lock_survivors */
 	bool are_work;			      /* ditto */
 	int64_t failed_status, failed_after_ms; /* see lock_failed_run; or -1 */
 	int64_t status, ran_ms, waited_ms; /* -1: it did not say how it ended */
 	int64_t tolerated_status; /* the command's, if "status" is 0; or 0 */
 	bool has_output;
-	struct snapshot_text output;
+	struct span output;
 	int64_t due;	    /* by its schedule; -1: it has none */
 	int64_t attempts;   /* --attempts, if it is stated; or 0 */
 	int64_t summary_ms; /* --keep-summary; -1: no job; INT64_MAX: not stated */
 };
 
 /* The string in a reply; "" if it has none. */
-struct snapshot_text record_text(const struct reply *r);
+struct span record_text(const struct reply *r);
 /* The Ith word of a reply, a record for instance; "" if there is none. */
-struct snapshot_text record_at(const struct reply *r, size_t i);
+struct span record_at(const struct reply *r, size_t i);
 
 /* Take the field before END, or a number before a space, off LEFT. */
-struct snapshot_text record_until(struct snapshot_text *left, char end);
-int64_t record_number(struct snapshot_text *left);
+struct span record_until(struct span *left, char end);
+int64_t record_number(struct span *left);
 /* As record_until(), into a string of at most SIZE bytes. */
-void record_take(char *dst, size_t size, struct snapshot_text *left, char end);
+void record_take(char *dst, size_t size, struct span *left, char end);
 /* The same for a time that a script wrote (rules.md: a time with a fraction). */
-int64_t record_time(struct snapshot_text *left);
+int64_t record_time(struct span *left);
 
 /* Text and all members of *R are the caller's.  False: this is no record. */
-bool record_parse(struct record *r, struct snapshot_text text);
+bool record_parse(struct record *r, struct span text);
 /*
  * " by ann@web1 (why)" into DST, from who reset a lock and why: "WHO\nWHY", either
  * of which may be empty.  Returns DST.
  */
-char *record_reset_by(char *dst, size_t size, struct snapshot_text by);
+char *record_reset_by(char *dst, size_t size, struct span by);
 
 /* For a record of the lock NAME: of several locks, the first names the job. */
 bool record_is_of_job(const struct record *r, const char *name);
@@ -87,13 +87,13 @@ enum snapshot_state record_state(const struct record *r, int64_t now_ms);
 bool record_is_kept_after_failure(const struct record *r, int64_t now_ms);
 
 /* A tail alone, as those who wait have it. */
-bool record_parse_tail(struct record *r, struct snapshot_text text);
+bool record_parse_tail(struct record *r, struct span text);
 
 /* The tail of who asks for LOCK with this ID; KEYS are those of all its names. */
 void record_tail(struct text *tail, const struct lock *lock, const char *id,
     char *const *keys, size_t key_count);
 
 /* The same tail with another ttl: T gets what is to be sent. */
-void record_tail_for(struct text *t, struct snapshot_text tail, int64_t ttl_ms);
+void record_tail_for(struct text *t, struct span tail, int64_t ttl_ms);
 
 #endif

@@ -8,14 +8,13 @@
 
 /* Take "COUNT AT RAN DETAIL" off LEFT.  Returns whether it is well formed. */
 static bool
-take_event(struct snapshot_event *e, struct snapshot_text *detail,
-    struct snapshot_text *left)
+take_event(struct snapshot_event *e, struct span *detail, struct span *left)
 {
 	e->count = record_number(left);
 	e->at = record_time(left);
 	e->ran_ms = record_number(left);
 	*detail = record_until(left, ' ');
-	e->status = number_parse(detail->data, detail->len, LIMIT_NUMBER);
+	e->status = number_parse(detail->at, detail->len, LIMIT_NUMBER);
 	if (e->count < 0 || e->at < 0)
 		return false;
 	if (e->count == 0)
@@ -24,10 +23,10 @@ take_event(struct snapshot_event *e, struct snapshot_text *detail,
 }
 
 bool
-summary_parse(struct snapshot_summary *s, struct snapshot_text text)
+summary_parse(struct snapshot_summary *s, struct span text)
 {
 	struct snapshot_summary found = snapshot_no_summary;
-	struct snapshot_text left = text, status;
+	struct span left = text, status;
 
 	*s = snapshot_no_summary;
 	if (!take_event(&found.success, &status, &left) ||
@@ -110,7 +109,7 @@ add_kept_failure(struct snapshot_summary *s, struct record r, int64_t now_ms)
 }
 
 bool
-summary_add(struct snapshot *in, struct snapshot_text text)
+summary_add(struct snapshot *in, struct span text)
 {
 	struct record r;
 

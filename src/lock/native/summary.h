@@ -14,12 +14,12 @@
 #include "lock/snapshot.h"
 
 /* Returns false if TEXT is damaged.  Then S is empty, as for an empty TEXT. */
-bool summary_parse(struct snapshot_summary *s, struct snapshot_text text);
+bool summary_parse(struct snapshot_summary *s, struct span text);
 /*
  * Add what the record TEXT says, if in->summary lacks it.  Returns whether
  * older records matter: they do not before a success, or if the job is
  * forgotten.
  */
-bool summary_add(struct snapshot *in, struct snapshot_text text);
+bool summary_add(struct snapshot *in, struct span text);
 
 #endif

@@ -8,14 +8,14 @@
 
 struct entry {
 	char rule[ZONE_TEXT], name[ZONE_TEXT];
-	struct snapshot_text host;
+	struct span host;
 };
 
 /* Take "UNTIL RULE ZONE HOST" off LEFT.  Returns whether it still counts. */
 static bool
-take_entry(struct entry *e, struct snapshot_text *left, int64_t now_ms)
+take_entry(struct entry *e, struct span *left, int64_t now_ms)
 {
-	struct snapshot_text line = record_until(left, '\n');
+	struct span line = record_until(left, '\n');
 	int64_t until = record_number(&line);
 
 	record_take(e->rule, sizeof(e->rule), &line, ' ');
@@ -31,15 +31,15 @@ describe(struct snapshot *in, const struct entry *e, const struct entry *other)
 
 	zone_label(label, e->name, e->rule, other->name);
 	return (struct snapshot_zone){
-		.host = snapshot_copy(in, e->host.data, e->host.len),
+		.host = snapshot_copy(in, e->host.at, e->host.len),
 		.name = snapshot_string(in, label),
 	};
 }
 
 void
-zones_apply(struct snapshot *in, struct snapshot_text text)
+zones_apply(struct snapshot *in, struct span text)
 {
-	struct snapshot_text times = in->schedule.text;
+	struct span times = in->schedule.text;
 	struct entry first, other;
 	char equivalent[ZONE_TEXT] = "";
 	uint64_t fingerprint;
@@ -48,7 +48,7 @@ zones_apply(struct snapshot *in, struct snapshot_text text)
 	if (!take_entry(&first, &text, in->now_ms))
 		return;
 	cycle = schedule_cycle(
-	    (struct span){ times.data, times.len }, SCHEDULE_NO_CYCLE);
+	    (struct span){ times.at, times.len }, SCHEDULE_NO_CYCLE);
 	fingerprint =
 	    zone_fingerprint(first.name, first.rule, cycle, in->now_ms);
 	while (take_entry(&other, &text, in->now_ms)) {

@@ -6,6 +6,6 @@
 #include "lock/snapshot.h"
 
 /* Fill in->schedule.zones from the stored TEXT.  A damaged one shows none. */
-void zones_apply(struct snapshot *in, struct snapshot_text text);
+void zones_apply(struct snapshot *in, struct span text);
 
 #endif

@@ -139,8 +139,8 @@ server_runs(const struct operator* a, const struct call_history *h,
 		.cut = h->cut > 0 ? h->cut : -1,
 		.failures_cut = h->failures_cut > 0 ? h->failures_cut : -1 };
 	if (h->damaged) {
-		runs->bad_key = (struct snapshot_text)TEXT("k");
-		runs->bad_type = (struct snapshot_text)TEXT("hash");
+		runs->bad_key = (struct span)TEXT("k");
+		runs->bad_type = (struct span)TEXT("hash");
 	}
 	runs->runs = calloc(runs->count + 1, sizeof(*runs->runs));
 	for (size_t i = 0; runs->runs != NULL && i < runs->count; i++) {
@@ -176,7 +176,7 @@ server_remove(
 	for (size_t i = 0; !r->retire && i < lock->holder_count; i++) {
 		const struct snapshot_holder *h = &lock->holders[i];
 
-		if (strcmp(h->id.data, r->id) != 0)
+		if (strcmp(h->id.at, r->id) != 0)
 			continue;
 		if (h->foreign)
 			return failure_as(RESULT_BUSY, f, 75, "it is foreign");
@@ -226,13 +226,13 @@ server_pause(struct operator* a, struct operator_pause *p, struct failure *f)
 }
 
 static inline void
-server_copy_lines(struct lines *copy, const struct lines *lines)
+server_copy_lines(struct strings *copy, const struct strings *lines)
 {
 	struct text all = { 0 };
 
 	for (size_t i = 0; i < lines->count; i++)
 		text_format(&all, "%s\n", lines->all[i]);
-	(void)lines_split(copy, span_of(text_string(&all)));
+	strings_of_lines(copy, span_of(text_string(&all)));
 	text_free(&all);
 }
 

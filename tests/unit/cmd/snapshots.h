@@ -24,9 +24,9 @@
 #define NO_TEXT { "", 0 }
 
 /* Its token is "t" and its id "i", each followed by the string SUFFIX. */
-#define HOLDER(suffix, ...) { .token.data = "t" suffix, .id.data = "i" suffix, .live = true, __VA_ARGS__ }
-#define WAITER(...) { .token.data = "w", .waiting_ms = 3000, .limit = 1, .live = true, __VA_ARGS__ }
-#define SERVER(name, ...) { .address.data = (name), .medium = SNAPSHOT_SERVER, .lease_ms = -1, __VA_ARGS__ }
+#define HOLDER(suffix, ...) { .token.at = "t" suffix, .id.at = "i" suffix, .live = true, __VA_ARGS__ }
+#define WAITER(...) { .token.at = "w", .waiting_ms = 3000, .limit = 1, .live = true, __VA_ARGS__ }
+#define SERVER(name, ...) { .address.at = (name), .medium = SNAPSHOT_SERVER, .lease_ms = -1, __VA_ARGS__ }
 /* A run of 2 s that ended AGO ms ago. */
 #define RUN(ago, ...) { .known = true, .began = NOW - (ago) - 2000, .ended = NOW - (ago), \
 	.ran_ms = 2000, .fence = 7, __VA_ARGS__ }
@@ -41,8 +41,8 @@
 #define WAITERS(...) .waiters = (struct snapshot_waiter[4]){ __VA_ARGS__ }
 #define LOCATIONS(...) .locations = (struct snapshot_location[5]){ __VA_ARGS__ }
 #define HELD(...) HOLDERS(HOLDER("1", __VA_ARGS__))
-#define DAMAGED .bad_key.data = "k", .bad_type.data = "hash"
-#define FOREIGN .foreign = true, .bad_key.data = "k"
+#define DAMAGED .bad_key.at = "k", .bad_type.at = "hash"
+#define FOREIGN .foreign = true, .bad_key.at = "k"
 #define SUCCEEDED(ago) .summary.success = { 3, NOW - (ago), 2000, 0, true }
 #define FAILED(ago, status) .summary.failure = { 2, NOW - (ago), 4000, status, true }
 #define SKIPPED(ago) .summary.skip = { .count = 5, .at = NOW - (ago) }
@@ -57,12 +57,12 @@
 /* clang-format on */
 
 static inline void
-snapshots_text(struct snapshot_text *text, const char *typical)
+snapshots_text(struct span *text, const char *typical)
 {
-	if (text->data == NULL)
-		text->data = typical;
+	if (text->at == NULL)
+		text->at = typical;
 	if (text->len == 0)
-		text->len = strlen(text->data);
+		text->len = strlen(text->at);
 }
 
 static inline void
@@ -98,8 +98,8 @@ snapshots_run(struct snapshot_run *run)
 static inline void
 snapshots_add_holder(struct snapshot *lock, struct snapshot_holder h)
 {
-	struct snapshot_text *texts[] = { &h.token, &h.id, &h.by, &h.why,
-		&h.survivors, &h.names.list, NULL };
+	struct span *texts[] = { &h.token, &h.id, &h.by, &h.why, &h.survivors,
+		&h.names.list, NULL };
 
 	for (size_t i = 0; texts[i] != NULL; i++)
 		snapshots_text(texts[i], "");
@@ -189,11 +189,11 @@ snapshots_build(
 	snapshots_run(&lock->last);
 	snapshots_summary(&lock->summary);
 	snapshots_schedule(&lock->schedule);
-	for (; h != NULL && h->token.data != NULL; h++)
+	for (; h != NULL && h->token.at != NULL; h++)
 		snapshots_add_holder(lock, *h);
-	for (; w != NULL && w->token.data != NULL; w++)
+	for (; w != NULL && w->token.at != NULL; w++)
 		snapshots_add_waiter(lock, *w);
-	for (; place != NULL && place->address.data != NULL; place++)
+	for (; place != NULL && place->address.at != NULL; place++)
 		snapshots_add_location(lock, *place);
 	if (lock->waiter_count > waiters)
 		lock->waiter_count = waiters;

@@ -205,7 +205,7 @@ TEST(a_name_is_surely_a_pattern_unless_it_looks_like_a_subscript)
 
 TEST(names_and_tokens_are_compared_as_a_whole)
 {
-	const struct snapshot_text token = { .data = "abc", .len = 2 };
+	const struct span token = { .at = "abc", .len = 2 };
 
 	assert_true(cmd_matches(NULL, "a\0b", 3));
 	assert_true(cmd_matches("*b", ".a/b", 4));
@@ -250,8 +250,8 @@ assert_said(enum message_event event, const char *line)
 
 TEST(a_refusal_names_its_lock_and_has_its_own_status)
 {
-	const struct snapshot_text key = { .data = "keys", .len = 3 };
-	const struct snapshot_text type = { .data = "lists", .len = 4 };
+	const struct span key = { .at = "keys", .len = 3 };
+	const struct span type = { .at = "lists", .len = 4 };
 	const struct failure f = { .status = 77, .text = "100%s" };
 
 	message_divert(take_message, NULL);

@@ -12,10 +12,10 @@
 const char *snapshot_as_text(const struct snapshot *in);
 
 static void
-put_text(FILE *out, const char *key, struct snapshot_text value)
+put_text(FILE *out, const char *key, struct span value)
 {
 	if (value.len > 0)
-		fprintf(out, " %s=%.*s", key, (int)value.len, value.data);
+		fprintf(out, " %s=%.*s", key, (int)value.len, value.at);
 }
 
 static void
@@ -66,8 +66,7 @@ snapshot_as_text(const struct snapshot *in)
 	if (out == NULL)
 		return "out of memory";
 	if (in->bad_key.len > 0)
-		fprintf(
-		    out, "; %s is a %s", in->bad_key.data, in->bad_type.data);
+		fprintf(out, "; %s is a %s", in->bad_key.at, in->bad_type.at);
 	for (size_t i = 0; i < in->holder_count; i++)
 		put_holder(out, &in->holders[i]);
 	for (size_t i = 0; i < in->waiter_count; i++) {
@@ -81,8 +80,7 @@ snapshot_as_text(const struct snapshot *in)
 		const struct snapshot_location *at = &in->locations[i];
 
 		fprintf(out, "; %s%s",
-		    at->medium == SNAPSHOT_FILE ? "file " : "",
-		    at->address.data);
+		    at->medium == SNAPSHOT_FILE ? "file " : "", at->address.at);
 		put_text(out, "token", at->token);
 		if (at->medium == SNAPSHOT_SERVER)
 			put_number(out, "lease", at->lease_ms);

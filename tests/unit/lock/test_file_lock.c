@@ -601,7 +601,7 @@ TEST(status_shows_holders_waiters_and_the_file)
 		add(getppid(), NULL, READS);
 	assert_int_equal(
 	    operator_inspect(&admin, "job", 0, &in, &why), RESULT_OK);
-	assert_string_equal(in.holders[0].survivors.data, "7 (sleep)");
+	assert_string_equal(in.holders[0].survivors.at, "7 (sleep)");
 	assert_true(in.holders[0].replace_at == 5 && in.holders[1].limit == 0);
 	for (size_t i = 0; i < in.holder_count; i++) {
 		assert_int_equal(in.holders[i].foreign, i == 1);
@@ -611,7 +611,7 @@ TEST(status_shows_holders_waiters_and_the_file)
 	snapshot_free(&in);
 	assert_int_equal(
 	    operator_inspect(&admin, "50%", 0, &in, &why), RESULT_OK);
-	assert_string_equal(in.locations[0].address.data, "d/50%");
+	assert_string_equal(in.locations[0].address.at, "d/50%");
 	snapshot_free(&in);
 }
 

@@ -20,7 +20,7 @@
 
 #define NUMBER "%" PRId64
 /* The arguments for "%.*s". */
-#define TEXT(t) (int)(t).len, (t).data
+#define TEXT(t) (int)(t).len, (t).at
 
 /* The run of ann on the host webGRANTED, whose fence is the time GRANTED. */
 #define RECORD(state, granted, ends, limit, notes)               \
@@ -40,7 +40,7 @@ HELPER void print_flag(bool is_set, const char *word);
 /* Compare what was printed since the last call.  ROW names the case. */
 HELPER void assert_printed(const char *expected, const char *row);
 /* The result lasts for the next three calls. */
-struct snapshot_text text_of(const char *string);
+struct span text_of(const char *string);
 /* The caller frees the result. */
 struct reply *reply_of(const char *notation);
 
@@ -72,7 +72,7 @@ assert_printed(const char *expected, const char *row)
 		    "%s\n   found: %s\nexpected: %s", row, found, expected);
 }
 
-struct snapshot_text
+struct span
 text_of(const char *string)
 {
 	static char buffers[4][2048];
@@ -83,7 +83,7 @@ text_of(const char *string)
 	assert_true(len < sizeof(*buffers));
 	for (size_t i = 0; i <= len; i++)
 		text[i] = string[i] != '|' ? string[i] : '\0';
-	return (struct snapshot_text){ text, len };
+	return (struct span){ text, len };
 }
 
 static const char *encode_value(struct text *resp, const char *at);

@@ -53,7 +53,7 @@ summary_of(char state, int ends, const char *notes)
 			text[i] = '\0';
 	snapshot_begin(&lock, "job");
 	lock.now_ms = 5000;
-	(void)summary_add(&lock, (struct snapshot_text){ text, len });
+	(void)summary_add(&lock, (struct span){ text, len });
 	return lock.summary;
 }
 

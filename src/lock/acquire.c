@@ -141,7 +141,7 @@ static void
 leave(struct pursuit *p, int64_t time)
 {
 	p->lock->interrupt_fd = -1;
-	perform(p, LOCK_LEAVE, deadline_now() + time, NULL);
+	(void)perform(p, LOCK_LEAVE, deadline_now() + time, NULL);
 }
 
 static enum result
@@ -210,7 +210,7 @@ accept_grant(struct pursuit *p)
 	if (covered != RESULT_LOST &&
 	    deadline_may_start(&lock->want.terms, lock->lease_end, now))
 		return RESULT_OK;
-	perform(p, LOCK_LEAVE, now + lock->want.terms.io, NULL);
+	(void)perform(p, LOCK_LEAVE, now + lock->want.terms.io, NULL);
 	failure_set(&p->out->failure, STATUS_UNAVAILABLE, covered == RESULT_LOST
 	    ? "the lock was lost before anything ran"
 	    : "acquired too late: the reply took longer than the lease allows "
@@ -301,7 +301,7 @@ wait_turn(struct pursuit *p)
 
 	if (p->patience->alone && !p->placed && p->out->holder.ahead > 0) {
 		p->skip = "waiters";
-		give_up(p);
+		leave(p, LEAVE_TIME);
 		return RESULT_CROWDED;
 	}
 	p->placed = true;
@@ -375,7 +375,7 @@ busy(struct pursuit *p)
 		return interrupted(p);
 	p->skip = result == RESULT_SENT_HOME ? "cancelled" : NULL;
 	if (result != RESULT_RETRY && p->placed)
-		give_up(p);
+		leave(p, LEAVE_TIME);
 	return result;
 }
 

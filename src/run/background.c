@@ -101,7 +101,7 @@ background_start(struct job *job, struct failure *f)
 	}
 	/* If our processes were not killed they give it back, too. */
 	background_cancel(job);
-	lock_release_again(job->lock, NULL,
+	(void)lock_release_again(job->lock, NULL,
 	    deadline_now() + job->lock->want.terms.io, NULL);
 	return -1;
 }

@@ -209,6 +209,6 @@ job_run(struct job *job, struct front_result *result)
 	result->verdict.status = result->failure.status;
 	run = release_failed_start(
 	    &result->failure, line, job->spec->program.keep_output);
-	lock_release(job->lock, job->policy.foreground ? &run : NULL,
+	(void)lock_release(job->lock, job->policy.foreground ? &run : NULL,
 	    deadline_now() + job->lock->want.terms.io, NULL);
 }

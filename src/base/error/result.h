@@ -3,7 +3,7 @@
 #ifndef RESULT_H
 #define RESULT_H
 
-enum result {
+enum [[nodiscard]] result {
 	RESULT_OK,	  /* as it was asked for: there is a reply; the lock is held */
 	RESULT_PENDING,	  /* it has not ended */
 	/* It may work later; the failure says why it did not: */

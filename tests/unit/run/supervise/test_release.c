@@ -24,18 +24,10 @@ static const struct row {
 static const struct row *row;
 static int attempts;
 
-static void
-begin(struct lock *lock, const struct lock_call *call)
-{
-	(void)lock;
-	(void)call;
-	attempts++;
-}
-
 static enum result
-step(struct lock *lock, struct lock_outcome *out)
+perform(struct lock *, const struct lock_call *, struct lock_outcome *out)
 {
-	(void)lock;
+	attempts++;
 	if (attempts > 1)
 		return RESULT_OK;
 	out->unreplicated = row->unreplicated;
@@ -44,8 +36,7 @@ step(struct lock *lock, struct lock_outcome *out)
 
 TEST(an_unreplicated_release_is_retried_only_with_a_whole_timeout)
 {
-	static const struct lock_backend backend = { .begin = begin,
-		.step = step };
+	static const struct lock_backend backend = { .perform = perform };
 
 	for (row = rows; row < rows + COUNT(rows); row++) {
 		struct lock lock = { .backend = &backend,
@@ -101,22 +92,17 @@ static struct fixture {
 	struct lock_run run;
 } t;
 
-static void
-begin_ending(struct lock *lock, const struct lock_call *call)
+static enum result
+perform_ending(
+    struct lock *lock, const struct lock_call *call, struct lock_outcome *out)
 {
-	assert_true(t.attempts++ < 2);
+	assert_true(t.attempts < 2);
+	const struct answer *a = &t.ending->answers[t.attempts++];
+
 	t.interrupt_fd = lock->interrupt_fd;
 	t.call = *call;
 	if (call->run != NULL)
 		t.run = *call->run;
-}
-
-static enum result
-step_ending(struct lock *lock, struct lock_outcome *out)
-{
-	const struct answer *a = &t.ending->answers[t.attempts - 1];
-
-	(void)lock;
 	out->loss = a->loss;
 	out->unreplicated = a->unreplicated;
 	failure_set(&out->failure, STATUS_UNAVAILABLE, "%s",
@@ -142,8 +128,7 @@ end(const struct job_end *e)
 	t = (struct fixture){ .ending = e,
 		.session.may_move = e->may_move,
 		.backend = { .can = e->forgets ? 0 : LOCK_HAS_MEMORY,
-		    .begin = begin_ending,
-		    .step = step_ending },
+		    .perform = perform_ending },
 		.lock = { .backend = &t.backend,
 		    .session = &t.session,
 		    .want.terms = terms,

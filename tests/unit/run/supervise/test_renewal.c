@@ -108,7 +108,7 @@ timerfd_settime(
 }
 
 static void
-begin(struct lock *lock, const struct lock_call *call)
+receive_call(struct lock *lock, const struct lock_call *call)
 {
 	bool renews = call->operation == LOCK_RENEW;
 	int *count = renews ? &t.renewals : &t.listens;
@@ -135,9 +135,10 @@ begin(struct lock *lock, const struct lock_call *call)
 }
 
 static enum result
-step(struct lock *lock, struct lock_outcome *out)
+perform(
+    struct lock *lock, const struct lock_call *call, struct lock_outcome *out)
 {
-	(void)lock;
+	receive_call(lock, call);
 	clock_now += MS(t.reply.takes);
 	t.session.unsettled = t.reply.unsettled;
 	out->loss = t.reply.loss;
@@ -164,9 +165,8 @@ watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 static void
 prepare(const struct row *row)
 {
-	static const struct lock_backend backend = {
-		.begin = begin, .step = step, .watch = watch
-	};
+	static const struct lock_backend backend = { .perform = perform,
+		.watch = watch };
 
 	t = (struct fixture){ .row = *row,
 		.lock = { .backend = &backend,

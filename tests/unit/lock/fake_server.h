@@ -31,6 +31,7 @@ struct fake_rule {
 	int server;	     /* from 1 on; 0: any */
 	int times;	     /* 0: always */
 	int64_t delay_ms;
+	bool interrupts;   /* INTERRUPT_FD is readable from this request on */
 	const char *reply; /* see fake_reply.h; or NULL */
 	enum result result;
 	const char *why; /* of a failure; NULL: "sN is down" */
@@ -188,6 +189,8 @@ fake_receive(struct session *s, const struct session_request *q)
 	}
 	if (fake.serve != NULL)
 		fake.serve(q, &rule);
+	if (rule.interrupts)
+		fake.interrupt_at = clock_now;
 	return rule;
 }
 

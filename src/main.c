@@ -51,10 +51,7 @@ prepare(struct options_call *call)
 		return STATUS_INTERNAL;
 	}
 	privacy_protect();
-	if (title_copy_arguments(call->argc, call->argv) == -1) {
-		message_always(NULL, "out of memory");
-		return STATUS_OS;
-	}
+	title_copy_arguments(call->argc, call->argv);
 	return STATUS_OK;
 }
 

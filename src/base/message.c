@@ -296,8 +296,8 @@ cut(const char *text, size_t len)
 }
 
 /*
- * An object on one line of SIZE bytes at most; 0: no memory.  WHAT becomes the
- * part that fits.
+ * An object on one line of SIZE bytes at most; 0: NAME alone is too long.  WHAT
+ * becomes the part that fits.
  */
 static size_t
 make_json(char *line, size_t size, enum message_event event, const char *name,
@@ -336,7 +336,7 @@ make_json(char *line, size_t size, enum message_event event, const char *name,
 		len = cut(what->at, len / 2);
 	}
 	what->len = len;
-	used = !text.failed && text.len < size ? text.len : 0;
+	used = text.len < size ? text.len : 0;
 	memcpy(line, text_string(&text), used);
 	text_free(&text);
 	return used;

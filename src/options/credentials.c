@@ -75,8 +75,10 @@ open_password(struct options *o, struct password *file, const char *path)
 		    file == &o->password ? &o->previous->password
 					 : &o->previous->sentinel_password;
 
-		if (old->current != NULL && strcmp(old->path, path) == 0)
-			return password_copy(file, path, old, &o->failure);
+		if (old->current != NULL && strcmp(old->path, path) == 0) {
+			password_copy(file, path, old);
+			return 0;
+		}
 	}
 	if (options_files_check_path(o, path) == -1)
 		return -1;

@@ -2,11 +2,11 @@
 #include "base/os/ancestry.h"
 
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
 #include "base/os/proc.h"
 #include "base/os/title.h"
 #include "base/time/deadline.h"
@@ -109,13 +109,13 @@ char *
 ancestry_waiting(const char *chain)
 {
 	int64_t until = deadline_after_ms(SETTLE_MS);
-	char *kept = calloc(strlen(chain) + 1, 1), *end = kept;
+	char *kept = memory_zeroed(strlen(chain) + 1, 1), *end = kept;
 	int keepers = 1;
 
 	/* The last entry belongs to the nearest keeper. */
 	for (const char *at = chain; *at != '\0'; at++)
 		keepers += *at == ',';
-	for (; kept != NULL && *chain != '\0'; keepers--) {
+	for (; *chain != '\0'; keepers--) {
 		size_t len = strcspn(chain, ",");
 
 		if (!is_detached(keepers, 0, until)) {

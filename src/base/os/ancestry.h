@@ -19,7 +19,7 @@
 bool ancestry_is_detached(pid_t pid);
 /*
  * A copy of CHAIN (NETFLOCK_CHAIN) without the jobs that this process is
- * detached from.  The caller frees it.  NULL: there is no memory.
+ * detached from.  The caller frees it.
  */
 char *ancestry_waiting(const char *chain);
 

@@ -8,6 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
+
 #define DEFAULT_PATH "/bin:/usr/bin"
 #define NESTING_MAX 6 /* five scripts and a dynamic program, as in Linux */
 
@@ -93,5 +95,5 @@ search_program(const char *file, const char *directories, char *culprit)
 		snprintf(culprit, INTERPRETER_SIZE, "%s",
 		    c.error != 0 ? c.culprit : "");
 	errno = c.error;
-	return c.error == 0 ? strdup(path) : NULL;
+	return c.error == 0 ? memory_need(strdup(path)) : NULL;
 }

@@ -3,10 +3,10 @@
 
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 
+#include "base/error/memory.h"
 #include "base/os/proc.h"
 #include "base/text/number.h"
 
@@ -16,7 +16,7 @@
 static char *original, *copy;
 static size_t size;
 
-int
+void
 title_copy_arguments(int argc, char **argv)
 {
 	int count = 0;
@@ -25,15 +25,12 @@ title_copy_arguments(int argc, char **argv)
 	while (count < argc && argv[count] == argv[0] + size)
 		size += strlen(argv[count++]) + 1;
 	if (size == 0)
-		return 0;
-	copy = malloc(size);
-	if (copy == NULL)
-		return -1;
+		return;
+	copy = memory_zeroed(size, 1);
 	original = argv[0];
 	memcpy(copy, original, size);
 	for (int i = 0; i < count; i++)
 		argv[i] = copy + (argv[i] - original);
-	return 0;
 }
 
 void

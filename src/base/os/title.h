@@ -11,11 +11,8 @@
 
 #include <sys/types.h>
 
-/*
- * Point the elements of ARGV at copies, which last as long as the process.
- * Returns 0, or -1 if there is no memory.
- */
-int title_copy_arguments(int argc, char **argv);
+/* Point the elements of ARGV at copies, which last as long as the process. */
+void title_copy_arguments(int argc, char **argv);
 /* Show the arguments as they are now, for example with a password masked. */
 void title_publish(void);
 

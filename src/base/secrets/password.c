@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "base/error/failure.h"
+#include "base/error/memory.h"
 #include "base/secrets/secret.h"
 
 int
@@ -16,16 +16,15 @@ password_open(struct password *p, const char *path, struct failure *f)
 	return p->current != NULL ? 0 : -1;
 }
 
-int
-password_copy(struct password *p, const char *path,
-    const struct password *other, struct failure *f)
+void
+password_copy(
+    struct password *p, const char *path, const struct password *other)
 {
 	*p = *other;
 	p->path = path;
-	p->current = strdup(other->current);
-	p->previous = other->previous != NULL ? strdup(other->previous) : NULL;
-	return p->current != NULL ? 0
-				  : failure_set(f, STATUS_OS, "out of memory");
+	p->current = memory_need(strdup(other->current));
+	if (other->previous != nullptr)
+		p->previous = memory_need(strdup(other->previous));
 }
 
 void

@@ -28,8 +28,8 @@ struct password {
 /* P is zeroed, and PATH outlives it.  Returns 0, or -1 with F set. */
 int password_open(struct password *p, const char *path, struct failure *f);
 /* As password_open(), but P continues from OTHER, which has read that PATH. */
-int password_copy(struct password *p, const char *path,
-    const struct password *other, struct failure *f);
+void password_copy(
+    struct password *p, const char *path, const struct password *other);
 /* Reread the file if it changed.  One that is missing or unfit is ignored. */
 void password_refresh(struct password *p);
 /* Overwrite the values.  A zeroed P is fine. */

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/error/failure.h"
+#include "base/error/memory.h"
 #include "base/secrets/group.h"
 #include "base/error/limits.h"
 #include "base/text/utf8.h"
@@ -263,14 +264,9 @@ secret_read_password(const char *path, struct failure *f)
 {
 	/* The NUL's place shows whether the file is longer still. */
 	const size_t size = LIMIT_PASSWORD + sizeof(UTF8_BOM "\r\n");
-	char *text = malloc(size);
-	ssize_t got;
+	char *text = memory_need(malloc(size));
+	ssize_t got = secret_read("password file", path, text, size, f);
 
-	if (text == NULL) {
-		failure_set(f, STATUS_OS, "out of memory");
-		return NULL;
-	}
-	got = secret_read("password file", path, text, size, f);
 	if (got != -1) {
 		size_t len = strip_password(text, (size_t)got);
 		const char *fault = check_password(text, len);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "base/text/span.h"
 
 #define NESTING_MAX 64
@@ -51,10 +52,10 @@ expect(struct scanner *s, const char *token)
 static void
 scan_backquotes(struct scanner *s, bool quoted)
 {
-	char *script = calloc(strlen(s->at) + 1, 1), *end = script;
+	char *script = memory_zeroed(strlen(s->at) + 1, 1), *end = script;
 	const char *rest;
 
-	while (script != NULL && *s->at != '\0' && *s->at != '`') {
+	while (*s->at != '\0' && *s->at != '`') {
 		if (*s->at == '\\' &&
 		    strspn(s->at + 1, quoted ? "\\`$\"" : "\\`$") > 0)
 			s->at++;
@@ -62,10 +63,8 @@ scan_backquotes(struct scanner *s, bool quoted)
 	}
 	expect(s, "`");
 	rest = s->at;
-	if (script != NULL) {
-		s->at = script;
-		scan_commands(s);
-	}
+	s->at = script;
+	scan_commands(s);
 	s->at = rest;
 	free(script);
 }

@@ -325,7 +325,7 @@ TEST(a_rotated_password_keeps_the_last_one_that_was_accepted)
 	assert_false(stamp_refresh(&(struct stamp){ 0 }, "none"));
 	assert_false(stamp_refresh(&p.stamp, "f"));
 	p.accepted = true;
-	assert_int_equal(password_copy(&copy, "./f", &p, &why), 0);
+	password_copy(&copy, "./f", &p);
 	password_close(&p);
 	assert_null(p.current);
 	assert_string_equal(copy.path, "./f");

@@ -304,7 +304,8 @@ publish_a_change(const void *arg)
 
 	(void)arg;
 	memcpy(line, "nf\0pw\0end", 10);
-	if (title_copy_arguments(3, argv) == -1 || argv[2] != apart)
+	title_copy_arguments(3, argv);
+	if (argv[2] != apart)
 		_exit(1);
 	argv[0][0] = 'N';
 	argv[1][1] = '*';

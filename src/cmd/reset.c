@@ -233,14 +233,14 @@ cmd_reset(const struct options *o)
 	struct failure f = { .status = 0 };
 	struct selection jobs = { .server = &r->server, .wanted = is_job,
 		.unknown = &reset.unknown };
-	int status, waited;
+	int status = STATUS_OK, waited;
 
 	cmd_ignore_write_signals();
-	status = revoke_begin(r);
+	revoke_begin(r);
 	/* Whoever holds only the alias is no run of the job to retire. */
-	if (status == STATUS_OK && !reset.retire)
-		status = query_find_aliases(&r->server, &query);
-	if (status == STATUS_OK && reset.retire) {
+	if (!reset.retire) {
+		operator_find_aliases(&r->server, query.names, query.name_count);
+	} else {
 		status = selection_find(&jobs, &query);
 		reset.names = (const char *const *)jobs.names;
 		reset.name_count = jobs.count;

@@ -3,8 +3,7 @@
  * Taking locks away from whoever has them: what reset and reset-all share.
  *
  * Steps of use: revoke_begin(); revoke_lock() for one lock after the other,
- * each time printing what it left in OUT; revoke_wait(); revoke_end() in any
- * case.
+ * each time printing what it left in OUT; revoke_wait(); revoke_end().
  */
 #ifndef REVOKE_H
 #define REVOKE_H
@@ -65,8 +64,7 @@ struct revoke {
 	int64_t sent_home; /* waiters that were told to give up */
 };
 
-/* Returns 0, or an exit status, having said why. */
-int revoke_begin(struct revoke *r);
+void revoke_begin(struct revoke *r);
 void revoke_end(struct revoke *r);
 
 /*

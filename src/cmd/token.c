@@ -103,19 +103,15 @@ keeper_deadline(const struct lookup *l)
 static int
 find_or_recall(struct lookup *l)
 {
-	int status = query_open(&l->server, &l->query);
-
-	if (status != STATUS_OK)
-		return status;
+	query_open(&l->server, &l->query);
 	l->server.token = l->token;
-	status = find(l);
+	int status = find(l);
+
 	if (status != STATUS_OK ||
 	    (l->holder != NULL && l->holder->state != SNAPSHOT_COOLING))
 		return status;
 	/* Only now, so that a dead mount does not delay the usual call. */
-	status = query_find_aliases(&l->server, &l->query);
-	if (status != STATUS_OK)
-		return status;
+	operator_find_aliases(&l->server, l->query.names, l->query.name_count);
 	return operator_recall(&l->server, l->name) ? find(l) : STATUS_OK;
 }
 

@@ -68,7 +68,7 @@ struct operator {
 /* Whole pages of SCAN, whole queues, and the history, which is 3 MB at most. */
 #define OPERATOR_REPLY_CAP ((size_t)4 * 1024 * 1024)
 
-/* Returns 0, or -1 with F set.  Asks nobody yet. */
+/* Asks nobody yet. */
 int operator_open(struct operator *a, const struct session_settings *settings,
     struct failure *f);
 void operator_close(struct operator *a);
@@ -76,10 +76,10 @@ void operator_close(struct operator *a);
  * From now on, to inspect, recall, reset or extend one of NAMES includes its
  * alias (aliases.h), unless the server would refuse that to a run.  NAMES
  * outlive A.  Call this once, after operator_open(); a dead mount delays it by
- * the connect timeout.  Returns 0, or -1 with F set.
+ * the connect timeout.
  */
-int operator_find_aliases(struct operator *a, const char *const *names,
-    size_t count, struct failure *f);
+void operator_find_aliases(
+    struct operator *a, const char *const *names, size_t count);
 /* For a backend that has made progress: the time for retries begins anew. */
 void operator_renew_patience(struct operator *a);
 /* Calls end when FD is readable; -1 for never. */
@@ -239,7 +239,7 @@ enum result operator_list(
  */
 struct lock_operator {
 	bool pipelines; /* inspect, and what else is queued, use pipeline.h */
-	/* If it needs more than the one session: returns 0, or -1 (no memory). */
+	/* If it needs more than the one session. */
 	int (*open)(struct operator *, const struct session_settings *);
 	void (*close)(struct operator *);
 	enum result (*inspect)(struct operator *, const char *name, int waiters,

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "lock/lock.h"
 #include "lock/walk.h"
 #include "redis/session/session.h"
@@ -32,7 +33,6 @@ struct batch {
 	struct pipeline_entry *entries[WINDOW];
 };
 
-/* Without memory, Q is just not sent ahead. */
 static void
 add(struct pipeline *p, const char *name, const struct session_request *q)
 {
@@ -43,8 +43,7 @@ add(struct pipeline *p, const char *name, const struct session_request *q)
 
 	for (size_t i = 0; i < q->argc; i++)
 		size += sizeof(*e->argv) + strlen(q->argv[i]) + 1;
-	if ((e = malloc(size)) == nullptr)
-		return;
+	e = memory_need(malloc(size));
 	words = (char *)(e->argv + q->argc);
 	*e = (struct pipeline_entry){ .next = *link,
 		.name = words,
@@ -165,9 +164,10 @@ take(void *arg, size_t i, struct reply *reply)
 		e->reply = reply;
 		return;
 	}
-	if (session_is_refusal(b->session, reply, &why) &&
-	    (e->refusal = malloc(sizeof(why))) != nullptr)
+	if (session_is_refusal(b->session, reply, &why)) {
+		e->refusal = memory_need(malloc(sizeof(why)));
 		*e->refusal = why;
+	}
 	reply_free(reply);
 }
 

@@ -62,7 +62,7 @@ show(const struct snapshot *in, bool colour, size_t width)
 	status_lock_details(&out, &(struct connection){ 0 }, &view, false);
 	REQUIRE(fuzz_is_printable(out.data, out.len, true));
 	text_empty(&out);
-	REQUIRE(status_lock_row(&table, &view) == 0);
+	status_lock_row(&table, &view);
 	table_write(&table, 9, &out);
 	REQUIRE(fuzz_is_printable(out.data, out.len, true));
 	/* A header and one row: no line end came in from outside. */

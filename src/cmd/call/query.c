@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "cmd/call/query.h"
 
-#include "base/error/failure.h"
-#include "cmd/call/cmd.h"
+#include "base/time/deadline.h"
+#include "lock/connection.h"
+#include "lock/operator.h"
 #include "options/form.h"
 #include "options/options.h"
 
@@ -27,13 +28,12 @@ query_of(const struct options *o)
 		.json = options_flag(o, OPTION_JSON) };
 }
 
-int
+void
 query_open(struct operator *server, const struct query *q)
 {
 	int64_t io_ms = q->server->io_ms >= 0 ? q->server->io_ms : IO_MS;
 	struct session_settings settings =
 	    connection_settings(q->server, io_ms * DEADLINE_MS);
-	struct failure f;
 
 	if (q->name_count > 0) {
 		settings.name = q->names[0];
@@ -43,17 +43,5 @@ query_open(struct operator *server, const struct query *q)
 	settings.globs = q->globs;
 	*server = (struct operator){ .backend = q->server->backend,
 		.signal_ms = q->signal_ms };
-	if (operator_open(server, &settings, &f) == 0)
-		return STATUS_OK;
-	return cmd_fail(NULL, &f);
-}
-
-int
-query_find_aliases(struct operator *server, const struct query *q)
-{
-	struct failure f;
-
-	if (operator_find_aliases(server, q->names, q->name_count, &f) == 0)
-		return STATUS_OK;
-	return cmd_fail(NULL, &f);
+	operator_open(server, &settings, nullptr);
 }

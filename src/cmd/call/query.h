@@ -29,12 +29,7 @@ struct query {
 
 /* The result points into O. */
 struct query query_of(const struct options *o);
-/*
- * Make SERVER the one of Q; nobody is asked yet.  Returns 0, or an exit status
- * after a message; operator_close() in any case.
- */
-int query_open(struct operator* server, const struct query *q);
-/* Then let each name of Q include its alias.  It returns the same. */
-int query_find_aliases(struct operator* server, const struct query *q);
+/* Make SERVER the one of Q; nobody is asked yet.  Call operator_close(). */
+void query_open(struct operator* server, const struct query *q);
 
 #endif

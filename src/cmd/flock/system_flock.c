@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "cmd/flock/system_flock.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
@@ -10,6 +9,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
 #include "base/os/search.h"
 #include "run/workload/command.h"
 
@@ -85,11 +85,9 @@ environment_for_script(void)
 
 	while (environ[count] != NULL)
 		count++;
-	envp = calloc(count + 2, sizeof(*envp));
-	if (envp != NULL) {
-		envp[0] = entry;
-		memcpy(envp + 1, environ, count * sizeof(*envp));
-	}
+	envp = memory_zeroed(count + 2, sizeof(*envp));
+	envp[0] = entry;
+	memcpy(envp + 1, environ, count * sizeof(*envp));
 	return envp;
 }
 
@@ -102,7 +100,7 @@ system_flock_exec(const struct system_flock *call, char *path)
 		.envp = script ? environment_for_script() : environ,
 		.streams = { -1, -1 },
 		.closed_fds = call->closed_fds };
-	int error = command.envp != NULL ? command_exec(&command) : ENOMEM;
+	int error = command_exec(&command);
 
 	if (script)
 		free(command.envp);

@@ -49,8 +49,7 @@ is_held_by_others(const struct probe *p, const struct snapshot *lock)
 	return snapshot_is_held(lock);
 }
 
-/* Call operator_close() in any case. */
-static bool
+static void
 open_server(const struct probe *p, struct operator *server)
 {
 	const struct connection *c = &p->spec->server;
@@ -58,7 +57,6 @@ open_server(const struct probe *p, struct operator *server)
 	    c->io_ms >= 0 ? deadline_min(c->io_ms, p->limit_ms) : p->limit_ms;
 	struct session_settings settings =
 	    connection_settings(c, io_ms * DEADLINE_MS);
-	struct failure ignored;
 
 	*server = (struct operator){ .backend = c->backend,
 		.summaries = p->summary,
@@ -66,22 +64,20 @@ open_server(const struct probe *p, struct operator *server)
 	settings.name = p->name;
 	settings.connect_ns = p->limit_ms * DEADLINE_MS;
 	settings.lookup_ns = 0;
-	if (operator_open(server, &settings, &ignored) == -1)
-		return false;
+	operator_open(server, &settings, nullptr);
 	operator_interrupt(server, p->interrupt_fd);
-	return true;
 }
 
 /* After RESULT_OK, free LOCK. */
 static enum result
 inspect(const struct probe *p, struct snapshot *lock)
 {
-	enum result result = RESULT_FAILED;
 	struct operator server;
 	struct failure ignored;
 
-	if (open_server(p, &server))
-		result = operator_inspect(&server, p->name, 0, lock, &ignored);
+	open_server(p, &server);
+	enum result result =
+	    operator_inspect(&server, p->name, 0, lock, &ignored);
 	operator_close(&server);
 	return result;
 }
@@ -127,8 +123,8 @@ find_schedule(
 	struct failure ignored;
 	bool known;
 
-	if (!open_server(&p, server) ||
-	    operator_inspect(server, p.name, 0, &lock, &ignored) != RESULT_OK)
+	open_server(&p, server);
+	if (operator_inspect(server, p.name, 0, &lock, &ignored) != RESULT_OK)
 		return UNKNOWN;
 	known = lock.schedule.known;
 	snapshot_free(&lock);

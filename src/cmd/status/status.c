@@ -71,13 +71,11 @@ cmd_status(const struct options *o)
 	if (options_flag(o, OPTION_WATCH))
 		return status_watch(&query, &mode);
 	cmd_ignore_write_signals();
-	status = query_open(&server, &query);
-	if (status == STATUS_OK)
-		status = query_find_aliases(&server, &query);
-	if (status == STATUS_OK)
-		status = query.quiet && !scope_is_check(scope_of(&mode))
-			     ? all_held(&server, &query)
-			     : list_once(&server, &query, &mode);
+	query_open(&server, &query);
+	operator_find_aliases(&server, query.names, query.name_count);
+	status = query.quiet && !scope_is_check(scope_of(&mode))
+		     ? all_held(&server, &query)
+		     : list_once(&server, &query, &mode);
 	operator_close(&server);
 	return status;
 }

@@ -268,22 +268,18 @@ status_watch(const struct query *query, const struct status_mode *mode)
 	struct watch w = { .list = { .query = query, .mode = mode },
 		.status = -1 };
 	struct operator server;
-	int status, number;
+	int number;
 
 	w.tty = isatty(STDOUT_FILENO) == 1 && !query->json && !mode->names_only;
-	status = query_open(&server, query);
+	query_open(&server, query);
 	/* Before the signals are blocked: they end the wait for a dead mount. */
-	if (status == STATUS_OK)
-		status = query_find_aliases(&server, query);
-	if (status == STATUS_OK && (signals_take(&w.signals) == -1 ||
+	operator_find_aliases(&server, query->names, query->name_count);
+	if (signals_take(&w.signals) == -1 ||
 	    signals_watch_children(&w.signals) == -1 ||
-	    signals_watch_stops(&w.signals) == -1)) {
+	    signals_watch_stops(&w.signals) == -1) {
 		message_error(NULL, "cannot set up signal handling: %m");
-		status = STATUS_OS;
-	}
-	if (status != STATUS_OK) {
 		operator_close(&server);
-		return status;
+		return STATUS_OS;
 	}
 	operator_interrupt(&server, w.signals.fd);
 	enter(&w);

@@ -7,6 +7,7 @@
 
 #include "base/error/failure.h"
 #include "base/error/limits.h"
+#include "base/error/memory.h"
 #include "base/text/seen.h"
 #include "base/time/deadline.h"
 #include "lock/native/migrate.h"
@@ -92,7 +93,6 @@ read_plainly(struct batch *b, struct candidate *c)
 {
 	struct reply **r = b->replies;
 	struct reply *text = r[PARTS_MAIN];
-	bool whole = false;
 
 	for (size_t i = 0; i < read_count(b); i++)
 		if (reply_kind(r[i]) == REPLY_ERROR)
@@ -100,10 +100,8 @@ read_plainly(struct batch *b, struct candidate *c)
 	if (reply_kind(r[PARTS_QUEUE]) != REPLY_INTEGER)
 		return false;
 	r[PARTS_MAIN] = NULL; /* the snapshot takes it over */
-	b->bad |=
-	    netflock_snapshot_text(&c->in, c->name, text,
-		reply_integer(r[PARTS_QUEUE], 0), b->now_ms, &whole) == -1;
-	return whole && !b->bad;
+	return netflock_snapshot_text(
+	    &c->in, c->name, text, reply_integer(r[PARTS_QUEUE], 0), b->now_ms);
 }
 
 /*
@@ -421,10 +419,9 @@ batch_add(struct batch *b, const char *key, bool suspect, struct failure *f)
 struct batch *
 batch_new(struct operator *a, struct operator_walk *walk)
 {
-	struct batch *b = malloc(sizeof(*b) + BATCH * sizeof(*b->candidates));
+	struct batch *b =
+	    memory_need(malloc(sizeof(*b) + BATCH * sizeof(*b->candidates)));
 
-	if (b == NULL)
-		return NULL;
 	*b = (struct batch){ .server = a, .walk = walk };
 	snprintf(b->most, sizeof(b->most), "%d", walk->waiters);
 	return b;

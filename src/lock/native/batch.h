@@ -12,7 +12,6 @@
 
 struct batch;
 
-/* NULL: out of memory. */
 struct batch *batch_new(struct operator* a, struct operator_walk *walk);
 /*
  * Add the lock that KEY is a part of; a full batch is flushed.  KEY has a valid

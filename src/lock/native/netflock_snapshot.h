@@ -10,19 +10,19 @@ struct reply;
 
 /*
  * Each takes REPLY over in any case, and fills what is to be freed as snapshot.h
- * says.  0, or -1 for a reply that is none, or if out of memory.
+ * says.
  */
 
-/* From the script "inspect". */
+/* From the script "inspect".  Returns 0, or -1 for an unexpected reply. */
 int netflock_snapshot(
     struct snapshot *in, const char *name, struct reply *reply);
 int netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply);
 /*
- * From the lock's text alone.  *WHOLE is false if others share it: then there is
+ * From the lock's text alone.  Returns false if others share it: then there is
  * more to ask for.
  */
-int netflock_snapshot_text(struct snapshot *in, const char *name,
-    struct reply *reply, int64_t waiting, int64_t now_ms, bool *whole);
+bool netflock_snapshot_text(struct snapshot *in, const char *name,
+    struct reply *reply, int64_t waiting, int64_t now_ms);
 /*
  * Add the stored SUMMARY to such a snapshot.  Returns false if it needs the
  * HISTORY too, which must outlive the use of IN.  Both stay the caller's.

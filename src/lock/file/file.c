@@ -32,7 +32,6 @@ extern const struct lock_operator file_operator;
 
 struct file {
 	struct lock lock;
-	enum lock_operation operation;
 	const char *directory;
 	struct file_names names;
 	struct file_locks locks;
@@ -52,12 +51,6 @@ file_open(struct lock *lock, const struct session_settings *settings)
 	p->directory = settings->url->directory;
 	file_name_all(&p->names, p->directory, lock->want.name);
 	return 0;
-}
-
-static void
-file_begin(struct lock *lock, const struct lock_call *call)
-{
-	((struct file *)lock)->operation = call->operation;
 }
 
 /* Returns false if this is the command of one who has it. */
@@ -110,7 +103,7 @@ take(struct file *p, enum result result)
 }
 
 static enum result
-ask(struct file *p, struct lock_outcome *out)
+ask(struct file *p, enum lock_operation operation, struct lock_outcome *out)
 {
 	struct lock *lock = &p->lock;
 	int how = lock->want.limit == 1 ? LOCK_EX : LOCK_SH;
@@ -128,7 +121,7 @@ ask(struct file *p, struct lock_outcome *out)
 	}
 	if (!learn_holder(p, out))
 		return lock_refuse_ancestor(lock, out);
-	if (p->operation == LOCK_TRY)
+	if (operation == LOCK_TRY)
 		return RESULT_BUSY;
 	if (p->wait == NULL)
 		p->wait = file_wait_new(&p->names, how);
@@ -177,20 +170,21 @@ leave(struct lock *lock)
 	if (p->wait != NULL)
 		p->locks = file_wait_end(p->wait);
 	p->wait = NULL;
-	release(p, NULL);
+	(void)release(p, nullptr); /* a loss does not matter any more */
 }
 
 static enum result
-file_step(struct lock *lock, struct lock_outcome *out)
+file_perform(struct lock *lock, const struct lock_call *call,
+    struct lock_outcome *out)
 {
 	struct file *p = (struct file *)lock;
 
 	/* There is no server that could be out of reach; a directory may be. */
 	out->reached = out->connected = out->subscribed = true;
-	switch (p->operation) {
+	switch (call->operation) {
 	case LOCK_TRY:
 	case LOCK_QUEUE:
-		return ask(p, out);
+		return ask(p, call->operation, out);
 	case LOCK_HEAR:
 		return hear(p);
 	case LOCK_LEAVE:
@@ -235,8 +229,7 @@ const struct lock_backend lock_file = {
 	.size = sizeof(struct file),
 	.open = file_open,
 	.close = leave,
-	.begin = file_begin,
-	.step = file_step,
+	.perform = file_perform,
 	.watch = file_watch,
 	/* No abandon() (design.md: a file's lock is shared). */
 	.publish = sign,

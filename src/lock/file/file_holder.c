@@ -13,6 +13,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
 #include "base/time/deadline.h"
 #include "base/os/kernel.h"
 #include "base/os/proc.h"
@@ -281,14 +282,9 @@ static struct file_holder *
 add(struct file_holder *all, size_t *count, struct file_holder one,
     const char *path, const struct stat *file)
 {
-	struct file_holder *more;
-
 	for (size_t i = 0; i < *count; i++)
 		if (all[i].pid == one.pid && all[i].waits == one.waits)
 			return all;
-	more = reallocarray(all, *count + 1, sizeof(*all));
-	if (more == NULL)
-		return all;
 	read_process(&one, file);
 	if (!one.waits)
 		read_signature(&one, path);
@@ -296,8 +292,9 @@ add(struct file_holder *all, size_t *count, struct file_holder one,
 		one.keeper = 0;
 	one.ours |= one.keeper != 0;
 	one.gone &= one.keeper == 0;
-	more[(*count)++] = one;
-	return more;
+	all = memory_grow(all, *count, sizeof(*all));
+	all[(*count)++] = one;
+	return all;
 }
 
 /*

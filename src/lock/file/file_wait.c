@@ -12,6 +12,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
 #include "base/os/task.h"
 
 /* ------------------------------------------------------------------ */
@@ -184,10 +185,8 @@ wait_thread(void *arg)
 struct file_wait *
 file_wait_new(const struct file_names *names, int how)
 {
-	struct file_wait *w = calloc(1, sizeof(*w));
+	struct file_wait *w = memory_zeroed(1, sizeof(*w));
 
-	if (w == NULL)
-		return NULL;
 	w->names = *names;
 	w->how = how;
 	w->event = eventfd(0, EFD_CLOEXEC);

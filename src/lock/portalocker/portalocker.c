@@ -36,8 +36,6 @@ portalocker_open(struct lock *lock, const struct session_settings *settings)
 	lock->fence = -1;
 	p->requests = session_new(settings);
 	p->answers = session_new(settings);
-	if (p->requests == NULL || p->answers == NULL)
-		return -1;
 	lock->session = p->requests;
 	session_share(p->answers, p->requests);
 	if (session_has_sentinels(p->requests))
@@ -46,19 +44,16 @@ portalocker_open(struct lock *lock, const struct session_settings *settings)
 	return 0;
 }
 
-/* Replace *S by a new session for a subscription.  Returns 0, or -1 (errno). */
-static int
+/* Replace *S by a new session for a subscription. */
+static void
 replace_session(const struct portalocker *p, struct session **s,
     const struct session_settings *settings)
 {
 	session_free(*s);
 	*s = session_new(settings);
-	if (*s == NULL)
-		return -1;
 	session_share(*s, p->requests);
 	session_cap(*s, PORTALOCKER_LONGEST);
 	session_keep(*s);
-	return 0;
 }
 
 /*
@@ -75,10 +70,10 @@ portalocker_start(struct lock *lock)
 	snprintf(
 	    name, sizeof(name), "netflock/%s/%s", lock->token, lock->want.name);
 	settings.client_name = name;
-	for (int i = 0; i < 2; i++)
-		if (replace_session(p, &p->seats[i], &settings) == -1 ||
-		    replace_session(p, &p->former[i], &settings) == -1)
-			return -1;
+	for (int i = 0; i < 2; i++) {
+		replace_session(p, &p->seats[i], &settings);
+		replace_session(p, &p->former[i], &settings);
+	}
 	p->taken = 0;
 	p->moving = false;
 	snprintf(p->ping.message, sizeof(p->ping.message), "ping");

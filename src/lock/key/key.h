@@ -4,14 +4,14 @@
  * itself.  Several libraries lock this way, each in a dialect of its own.  The
  * quorum is redis-py's dialect on several servers.
  *
- *     key_kind.c      the dialects, and which values are tokens
- *     key_client.c    requests to one server, and their replies (lua/)
- *     key_ear.c       notifications that a key has changed
- *     key_wait.c      what a waiter reports, and when it asks again
- *     key.c           the backend for one server
- *     quorum*.c       the backend for several servers (quorum.h)
- *     key_operator.c  status, reset and listing, for both
- *     key_peek.c      a look at the keys of several protocols, for a hint
+ *     key_kind.c          the dialects, and which values are tokens
+ *     key_client.c        requests to one server, and their replies (lua/)
+ *     key_subscription.c  notifications that a key has changed
+ *     key_wait.c          what a waiter reports, and when it asks again
+ *     key.c               the backend for one server
+ *     quorum*.c           the backend for several servers (quorum.h)
+ *     key_operator.c      status, reset and listing, for both
+ *     key_peek.c          a look at the keys of several protocols, for a hint
  */
 #ifndef KEY_H
 #define KEY_H

@@ -42,20 +42,17 @@ struct quorum_lock {
 	/* While waiting: */
 	bool contended; /* the last attempt found a holder */
 	struct key_wait wait;
-	struct quorum_ear ear;
-	/* The operation under way: */
+	struct quorum_tracking tracking;
+	/* The latest operation: */
 	struct lock_call call;
-	bool active;
-	int tries;
-	struct backoff backoff;
-	int64_t resume;	     /* 0, or when to retry after a split vote */
-	int64_t overtime;    /* 0, or how long to wait for a deciding vote */
-	enum result decided; /* PENDING, or the result once all is released */
+	bool signalled;
+	int tries;		/* that have ended in a split vote ... */
+	struct backoff backoff; /* ... and the pause after one */
 };
 
 #define FOR_EACH_NODE(n, p)                          \
 	for (struct quorum_node *n = (p)->nodes.all; \
-	     n < (p)->nodes.all + (p)->nodes.count; n++)
+	    n < (p)->nodes.all + (p)->nodes.count; n++)
 
 static int
 open_all(struct lock *lock, const struct session_settings *settings)
@@ -72,7 +69,7 @@ close_all(struct lock *lock)
 {
 	struct quorum_lock *p = (struct quorum_lock *)lock;
 
-	quorum_ear_drop(&p->ear);
+	quorum_tracking_stop(&p->tracking);
 	quorum_close(&p->nodes);
 }
 
@@ -81,7 +78,7 @@ abandon(struct lock *lock)
 {
 	struct quorum_lock *p = (struct quorum_lock *)lock;
 
-	quorum_ear_drop(&p->ear);
+	quorum_tracking_stop(&p->tracking);
 	FOR_EACH_NODE (n, p) {
 		session_close(n->client.session);
 		n->client.busy = false;
@@ -108,7 +105,7 @@ static void
 advance_all(struct quorum_lock *p)
 {
 	FOR_EACH_NODE (n, p) {
-		if (quorum_ear_borrows(&p->ear, n) ||
+		if (quorum_tracking_occupies(&p->tracking, n) ||
 		    !quorum_advance(&p->nodes, n))
 			continue;
 		if (n->vote == QUORUM_GONE && p->renewed) {
@@ -116,6 +113,26 @@ advance_all(struct quorum_lock *p)
 			send_aside(p, n, KEY_ACQUIRE, SESSION_CALL);
 		}
 	}
+}
+
+/*
+ * Sleep until a server has something, or UNTIL, and go on with all requests.
+ * The replies that had arrived by the time of a signal count, so only the call
+ * after it returns false.
+ */
+static bool
+await_replies(struct quorum_lock *p, int64_t until)
+{
+	if (p->signalled)
+		return false;
+	struct pollfd fds[LOCK_WATCH_MAX + 1];
+	int count = quorum_tracking_watch(&p->tracking, false, fds, &until);
+
+	count += quorum_watch(&p->nodes, false, fds + count, &until);
+	p->signalled =
+	    deadline_poll(fds, count, p->lock.interrupt_fd, until) == -1;
+	advance_all(p);
+	return true;
 }
 
 /* rules.md: the young do not count.  The uptime may be a second too high. */
@@ -142,91 +159,8 @@ broadcast(struct quorum_lock *p, enum key_operation operation)
 	request.vote = operation == KEY_ACQUIRE;
 	request.min_uptime_s = min_uptime_s(&p->lock);
 	p->used |= operation == KEY_ACQUIRE;
-	p->resume = 0;
 	p->renewed = false;
 	quorum_broadcast(&p->nodes, &request);
-}
-
-/* Whether a server failed the last request, and not just for a restart. */
-static bool
-is_degraded(const struct quorum_lock *p)
-{
-	int64_t quiet = deadline_min(p->lock.want.terms.ttl / 3, QUIET_LIMIT);
-
-	for (int i = 0; i < p->nodes.count; i++)
-		if (p->nodes.all[i].vote == QUORUM_FAILED &&
-		    quorum_repair_is_overdue(&p->nodes.all[i], quiet))
-			return true;
-	return false;
-}
-
-static void
-begin_renewal(struct quorum_lock *p)
-{
-	/* A node that failed last time has had a whole interval to answer. */
-	if (p->degraded.status == 0 && is_degraded(p))
-		(void)quorum_complain(&p->nodes, &p->degraded);
-	/* Cancel what is left of the acquisition, whose deadline may be far. */
-	if (deadline_now() - p->nodes.sent >= p->lock.want.terms.io)
-		FOR_EACH_NODE (n, p)
-			n->client.busy = false;
-	broadcast(p, KEY_RENEW);
-}
-
-/* Release the key where it may be ours.  The other nodes count as free. */
-static void
-begin_release(struct quorum_lock *p)
-{
-	bool everywhere = p->call.operation == LOCK_RELEASE &&
-			  key_client_may_release(&p->lock, p->held);
-
-	broadcast(p, KEY_RELEASE);
-	FOR_EACH_NODE (n, p) {
-		n->due =
-		    everywhere || (p->call.operation == LOCK_LEAVE &&
-				      key_client_owns(&n->client, &p->lock));
-		if (!n->due)
-			n->vote = QUORUM_GONE;
-	}
-}
-
-static void
-begin(struct lock *lock, const struct lock_call *call)
-{
-	struct quorum_lock *p = (struct quorum_lock *)lock;
-
-	p->call = *call;
-	p->active = true;
-	p->tries = 0;
-	p->resume = p->overtime = 0;
-	p->decided = RESULT_PENDING;
-	p->backoff = backoff_start(PAUSE_FIRST, PAUSE_LAST);
-	switch (call->operation) {
-	case LOCK_TRY:
-		broadcast(p, KEY_ACQUIRE);
-		break;
-	case LOCK_QUEUE:
-		p->wait.until = call->deadline;
-		quorum_ear_place(&p->ear, &p->nodes, call->deadline);
-		/*
-		 * Inspect first.  Otherwise many waiters would take turns on a
-		 * server that forgot the lock, and the holder could not restore
-		 * it.
-		 */
-		broadcast(p, p->contended ? KEY_INSPECT : KEY_ACQUIRE);
-		break;
-	case LOCK_RENEW:
-		begin_renewal(p);
-		break;
-	case LOCK_RELEASE:
-	case LOCK_LEAVE:
-		begin_release(p);
-		break;
-	default:
-		p->active = false;
-		FOR_EACH_NODE (n, p)
-			n->due &= p->renewed;
-	}
 }
 
 /* ------------------------------------------------------------------ */
@@ -259,8 +193,8 @@ let_go(struct quorum_lock *p)
 		if (!key_client_owns(&n->client, &p->lock))
 			continue;
 		/* A goodbye ends the connection that reads the key. */
-		if (n == p->ear.at && n->client.busy)
-			quorum_ear_drop(&p->ear);
+		if (n == p->tracking.node && n->client.busy)
+			quorum_tracking_stop(&p->tracking);
 		send_aside(
 		    p, n, KEY_RELEASE, usable ? SESSION_CALL : SESSION_GOODBYE);
 	}
@@ -270,13 +204,13 @@ static enum result
 blocked_by(struct quorum_lock *p, const struct quorum_node *rival,
     struct lock_outcome *out)
 {
-	bool notified = key_ear_hears(&p->ear.ear);
+	bool notified = key_subscription_is_active(&p->tracking.subscription);
 	int64_t delay_ms = key_wait_delay(
 	    lock_poll_ms(&p->lock, notified ? POLL_NOTIFIED_MS : POLL_MS),
 	    rival->reply.ttl_ms);
 
 	/* That server does not know this holder: choose another one at once. */
-	if (notified && !quorum_agree(p->ear.at, rival))
+	if (notified && !quorum_agree(p->tracking.node, rival))
 		delay_ms = 0;
 	p->contended = true;
 	p->wait.ask_again = deadline_after_ms(delay_ms);
@@ -387,37 +321,24 @@ awaits_reply(struct quorum_lock *p)
 	return false;
 }
 
-static enum result
-not_taken(struct quorum_lock *p, struct lock_outcome *out)
+/* How long the requests that follow an attempt are worth waiting for. */
+static int64_t
+follow_up_deadline(const struct quorum_lock *p)
 {
 	int64_t now = deadline_now();
 
-	p->decided = judge(p, out);
-	let_go(p);
-	if (p->decided == RESULT_PENDING)
-		p->resume = now + now % backoff_next(&p->backoff);
-	p->nodes.patience = now + 2 * (now - p->nodes.sent) + GRACE;
-	/* Nothing follows, and the releases may have to load their script. */
-	if (p->decided == RESULT_FAILED && awaits_reply(p))
-		p->nodes.patience = p->call.deadline;
-	return RESULT_PENDING;
+	return now + 2 * (now - p->nodes.sent) + GRACE;
 }
 
-/* After KEY_INSPECT: acquire, unless a majority names the same holder. */
+/* Wait for those requests, at most UNTIL.  Returns RESULT, or INTERRUPTED. */
 static enum result
-look(struct quorum_lock *p, struct lock_outcome *out)
+follow_up(struct quorum_lock *p, int64_t until, enum result result)
 {
-	int votes;
-	const struct quorum_node *rival = quorum_rival(&p->nodes, &votes);
-	bool unheard = p->ear.at != NULL && p->ear.at->vote == QUORUM_SILENT;
-
-	if (votes >= p->nodes.majority && !(unheard && must_wait(p)))
-		return blocked_by(p, rival, out);
-	if (count(p, QUORUM_GONE) < p->nodes.majority && must_wait(p))
-		return RESULT_PENDING;
-	broadcast(p, KEY_ACQUIRE);
-	advance_all(p);
-	return RESULT_PENDING;
+	do {
+		if (!await_replies(p, until))
+			return RESULT_INTERRUPTED;
+	} while (awaits_reply(p) && deadline_now() < until);
+	return result;
 }
 
 /*
@@ -441,8 +362,9 @@ overtime(const struct quorum_lock *p)
 }
 
 /*
- * A majority has granted the lock: now the young servers get the key too.  So do
- * those where a release was still under way: a bare majority survives no restart.
+ * A majority has granted the lock: now the young servers get the key too.  So
+ * do those where a release was still under way: a bare majority survives no
+ * restart.
  */
 static enum result
 taken(struct quorum_lock *p)
@@ -460,31 +382,83 @@ taken(struct quorum_lock *p)
 	FOR_EACH_NODE (n, p)
 		if (n->vote == QUORUM_YOUNG || n->vote == QUORUM_OTHER)
 			send_aside(p, n, KEY_ACQUIRE, SESSION_CALL);
-	p->decided = RESULT_OK;
-	p->nodes.patience = now + 2 * (now - p->nodes.sent) + GRACE;
-	return RESULT_PENDING;
+	return follow_up(p, follow_up_deadline(p), RESULT_OK);
+}
+
+/* One vote.  PENDING: it was split, and is to be repeated. */
+static enum result
+vote(struct quorum_lock *p, struct lock_outcome *out)
+{
+	broadcast(p, KEY_ACQUIRE);
+	advance_all(p);
+	/* Even with a majority: a straggler may be young, or misconfigured. */
+	for (;;) {
+		int64_t until = must_wait(p) ? p->nodes.patience : overtime(p);
+
+		if (until == 0)
+			break;
+		if (!await_replies(p, until))
+			return RESULT_INTERRUPTED;
+	}
+	if (count(p, QUORUM_YES) >= p->nodes.majority &&
+	    !quorum_is_misconfigured(&p->nodes, nullptr))
+		return taken(p);
+	enum result result = judge(p, out);
+
+	let_go(p);
+	if (result == RESULT_PENDING)
+		return result;
+	/* Nothing follows, and the releases may have to load their script. */
+	if (result == RESULT_FAILED && awaits_reply(p))
+		return follow_up(p, p->call.deadline, result);
+	return follow_up(p, follow_up_deadline(p), result);
 }
 
 static enum result
-take(struct quorum_lock *p, struct lock_outcome *out)
+acquire(struct quorum_lock *p, struct lock_outcome *out)
 {
-	/* Even with a majority: a straggler may be young, or misconfigured. */
-	bool wait = must_wait(p);
+	enum result result;
 
-	p->overtime = wait ? 0 : overtime(p);
-	if (wait || p->overtime != 0)
-		return RESULT_PENDING;
-	if (count(p, QUORUM_YES) >= p->nodes.majority &&
-	    !quorum_is_misconfigured(&p->nodes, NULL))
-		return taken(p);
-	return not_taken(p, out);
+	while ((result = vote(p, out)) == RESULT_PENDING) {
+		int64_t now = deadline_now();
+		int64_t resume_at = now + now % backoff_next(&p->backoff);
+
+		do {
+			if (!await_replies(p, resume_at))
+				return RESULT_INTERRUPTED;
+		} while (deadline_now() < resume_at);
+	}
+	return result;
 }
 
-/* Whether the requests that follow an attempt are still worth waiting for. */
-static bool
-is_letting_go(struct quorum_lock *p)
+/*
+ * Inspect first, and acquire unless a majority names the same holder. Otherwise
+ * many waiters would take turns on a server that forgot the lock, and the
+ * holder could not restore it.
+ */
+static enum result
+queue(struct quorum_lock *p, struct lock_outcome *out)
 {
-	return awaits_reply(p) && deadline_now() < p->nodes.patience;
+	p->wait.until = p->call.deadline;
+	quorum_tracking_start(&p->tracking, &p->nodes, p->call.deadline);
+	if (!p->contended)
+		return acquire(p, out);
+	broadcast(p, KEY_INSPECT);
+	advance_all(p);
+	do {
+		int votes;
+		const struct quorum_node *rival =
+		    quorum_rival(&p->nodes, &votes);
+		const struct quorum_node *tracker = p->tracking.node;
+		bool untracked =
+		    tracker != nullptr && tracker->vote == QUORUM_SILENT;
+
+		if (votes >= p->nodes.majority && !(untracked && must_wait(p)))
+			return blocked_by(p, rival, out);
+		if (count(p, QUORUM_GONE) >= p->nodes.majority || !must_wait(p))
+			return acquire(p, out);
+	} while (await_replies(p, p->nodes.patience));
+	return RESULT_INTERRUPTED;
 }
 
 /* ------------------------------------------------------------------ */
@@ -512,11 +486,36 @@ confirm(struct quorum_lock *p, struct lock_outcome *out)
 	return quorum_complain(&p->nodes, &out->failure);
 }
 
+/* Whether a server failed the last request, and not just for a restart. */
+static bool
+is_degraded(const struct quorum_lock *p)
+{
+	int64_t quiet = deadline_min(p->lock.want.terms.ttl / 3, QUIET_LIMIT);
+
+	for (int i = 0; i < p->nodes.count; i++)
+		if (p->nodes.all[i].vote == QUORUM_FAILED &&
+		    quorum_repair_is_overdue(&p->nodes.all[i], quiet))
+			return true;
+	return false;
+}
+
 static enum result
 renew(struct quorum_lock *p, struct lock_outcome *out)
 {
-	enum result result = confirm(p, out);
+	/* A node that failed last time has had a whole interval to answer. */
+	if (p->degraded.status == 0 && is_degraded(p))
+		(void)quorum_complain(&p->nodes, &p->degraded);
+	/* Cancel what is left of the acquisition, whose deadline may be far. */
+	if (deadline_now() - p->nodes.sent >= p->lock.want.terms.io)
+		FOR_EACH_NODE (n, p)
+			n->client.busy = false;
+	broadcast(p, KEY_RENEW);
+	advance_all(p);
+	enum result result;
 
+	while ((result = confirm(p, out)) == RESULT_PENDING)
+		if (!await_replies(p, p->call.deadline))
+			return RESULT_INTERRUPTED;
 	if (result != RESULT_OK)
 		return result;
 	p->lock.lease_end = p->nodes.request.lease_end;
@@ -526,6 +525,31 @@ renew(struct quorum_lock *p, struct lock_outcome *out)
 	p->renewed = true;
 	advance_all(p);
 	return result;
+}
+
+/* RELEASE and LEAVE: where the key may be ours.  Other nodes count as free. */
+static enum result
+release(struct quorum_lock *p, struct lock_outcome *out)
+{
+	bool leaves = p->call.operation == LOCK_LEAVE;
+	bool may_release = key_client_may_release(&p->lock, p->held);
+
+	broadcast(p, KEY_RELEASE);
+	FOR_EACH_NODE (n, p) {
+		n->due = leaves ? key_client_owns(&n->client, &p->lock)
+				: may_release;
+		if (!n->due)
+			n->vote = QUORUM_GONE;
+	}
+	advance_all(p);
+	do {
+		enum result result = leaves ? RESULT_OK : confirm(p, out);
+
+		/* Even after a loss: a straggler may still have the key. */
+		if (result != RESULT_PENDING && !must_wait(p))
+			return result;
+	} while (await_replies(p, p->nodes.patience));
+	return RESULT_INTERRUPTED;
 }
 
 /* Whether the lock is in the hands of the thread that renews it. */
@@ -556,55 +580,53 @@ repair(struct quorum_lock *p)
 }
 
 static enum result
-decide(struct quorum_lock *p, struct lock_outcome *out)
+operate(struct quorum_lock *p, struct lock_outcome *out)
 {
-	enum result result;
-
-	if (p->decided != RESULT_PENDING)
-		return is_letting_go(p) ? RESULT_PENDING : p->decided;
 	switch (p->call.operation) {
 	case LOCK_TRY:
+		return acquire(p, out);
 	case LOCK_QUEUE:
-		return p->nodes.request.operation == KEY_INSPECT ? look(p, out)
-								 : take(p, out);
+		return queue(p, out);
 	case LOCK_RENEW:
 		return renew(p, out);
 	case LOCK_RELEASE:
-		/* Even after a loss: a straggler may still have the key. */
-		result = confirm(p, out);
-		return result != RESULT_PENDING && must_wait(p) ? RESULT_PENDING
-								: result;
 	case LOCK_LEAVE:
-		return must_wait(p) ? RESULT_PENDING : RESULT_OK;
-	case LOCK_HEAR:
-		quorum_ear_hear(&p->ear, &p->wait);
-		return RESULT_WAITING;
+		return release(p, out);
 	default:
-		return RESULT_OK;
+		FOR_EACH_NODE (n, p)
+			n->due &= p->renewed;
+		advance_all(p);
+		if (p->call.operation == LOCK_LISTEN)
+			return RESULT_OK;
+		quorum_tracking_receive(&p->tracking, &p->wait);
+		return RESULT_WAITING;
 	}
 }
 
 static enum result
-step(struct lock *lock, struct lock_outcome *out)
+perform(
+    struct lock *lock, const struct lock_call *call, struct lock_outcome *out)
 {
 	struct quorum_lock *p = (struct quorum_lock *)lock;
-	enum result result;
 	int open = 0, answered = 0;
 
-	if (p->resume != 0 && deadline_now() >= p->resume)
-		broadcast(p, KEY_ACQUIRE);
-	advance_all(p);
-	result = p->resume != 0 ? RESULT_PENDING : decide(p, out);
-	if (result == RESULT_PENDING)
+	p->call = *call;
+	p->signalled = false;
+	p->tries = 0;
+	p->backoff = backoff_start(PAUSE_FIRST, PAUSE_LAST);
+	enum result result = operate(p, out);
+
+	if (result == RESULT_INTERRUPTED)
 		return result;
-	p->active = false;
 	/* RETRY makes the caller of lock_listen() renew at once. */
 	if (is_kept(p) && repair(p) && p->call.operation == LOCK_LISTEN)
 		result = RESULT_RETRY;
-	if (result != RESULT_WAITING || !quorum_ear_is_of_use(&p->ear))
-		quorum_ear_drop(&p->ear);
+	if (result != RESULT_WAITING ||
+	    !quorum_tracking_is_usable(&p->tracking))
+		quorum_tracking_stop(&p->tracking);
 	/* Without notifications, the next request chooses a server for them. */
-	if (p->ear.at == NULL && !p->ear.ear.denied && p->contended)
+	if (p->tracking.node == NULL && !p->tracking.subscription.denied &&
+	    p->contended)
 		p->wait.ask_again =
 		    deadline_min(p->wait.ask_again, deadline_after_ms(POLL_MS));
 	FOR_EACH_NODE (n, p) {
@@ -622,15 +644,10 @@ static int
 watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 {
 	const struct quorum_lock *p = (const struct quorum_lock *)lock;
-	int count;
+	int count = quorum_tracking_watch(&p->tracking, true, fds, wake_at);
 
-	if (p->active)
-		*wake_at = p->resume != 0     ? p->resume
-			   : p->overtime != 0 ? p->overtime
-					      : p->nodes.patience;
-	count = quorum_ear_watch(&p->ear, !p->active, fds, wake_at);
-	return count + quorum_watch(&p->nodes, !p->active && is_kept(p),
-	    fds + count, wake_at);
+	return count +
+	       quorum_watch(&p->nodes, is_kept(p), fds + count, wake_at);
 }
 
 const struct lock_backend lock_quorum = {
@@ -641,8 +658,7 @@ const struct lock_backend lock_quorum = {
 	.kind = &key_kind_redis_py,
 	.open = open_all,
 	.close = close_all,
-	.begin = begin,
-	.step = step,
+	.perform = perform,
 	.watch = watch,
 	.abandon = abandon,
 	.operator = &key_quorum_operator,

@@ -5,7 +5,7 @@
  * clients agree with us.
  *
  *     quorum_node.c      the fan-out: one request to all servers; their votes
- *     quorum_ear.c       notifications from one of them, for a waiter
+ *     quorum_tracking.c  notifications from one of them, for a waiter
  *     quorum_repair.c    which of them lack a holder's key, and when to probe
  *     quorum.c           the backend
  *     quorum_operator.c  one answer out of all replies, for key_operator.c
@@ -17,7 +17,7 @@
 #ifndef QUORUM_H
 #define QUORUM_H
 
-#include "lock/key/key_ear.h"
+#include "lock/key/key_subscription.h"
 #include "lock/key/key_wait.h"
 
 /* A server's answer to the last broadcast. */
@@ -93,8 +93,8 @@ bool quorum_advance(struct quorum *q, struct quorum_node *n);
  */
 bool quorum_must_wait(struct quorum *q, int64_t grace);
 /* What to poll(2) for: as a backend's watch().  REPAIRS: on idle nodes, too. */
-int quorum_watch(const struct quorum *q, bool repairs, struct pollfd *fds,
-    int64_t *wake_at);
+int quorum_watch(
+    const struct quorum *q, bool repairs, struct pollfd *fds, int64_t *wake_at);
 
 int quorum_count(const struct quorum *q, enum quorum_vote vote);
 /* Whether COUNT nodes leave no majority for the rest. */
@@ -116,29 +116,32 @@ bool quorum_is_misconfigured(const struct quorum *q, struct failure *f);
 enum result quorum_complain(struct quorum *q, struct failure *f);
 
 /*
- * Notifications (key_ear.h) from one server, chosen at random among those that
+ * A waiter has the key tracked by one server, chosen at random among those that
  * name the majority's holder (rules.md: one tells, all are asked).
  *
- * Steps of use: quorum_ear_place() each time before all are asked;
- * quorum_ear_borrows() before each request; quorum_ear_hear() while nothing is
- * asked; quorum_ear_drop() when it is of no use any more, or we do not wait.
+ * Steps of use: quorum_tracking_start() before each broadcast;
+ * quorum_tracking_occupies() before each request; quorum_tracking_receive()
+ * between broadcasts; quorum_tracking_stop() once it is unusable, or the wait
+ * is over.
  */
-struct quorum_ear {
-	struct key_ear ear;
-	struct quorum_node *at; /* whose ear it is, or NULL: there is none */
+struct quorum_tracking {
+	struct key_subscription subscription;
+	struct quorum_node *node; /* that tracks the key, or nullptr */
 };
 
-void quorum_ear_place(
-    struct quorum_ear *e, struct quorum *nodes, int64_t deadline);
-/* Whether it needs the connection of N first, for one request. */
-bool quorum_ear_borrows(struct quorum_ear *e, const struct quorum_node *n);
-/* Has the key been touched?  Then it is soon asked for again. */
-void quorum_ear_hear(struct quorum_ear *e, struct key_wait *wait);
-/* What to poll(2) for: as a backend's watch().  IDLE: nothing is asked. */
-int quorum_ear_watch(const struct quorum_ear *e, bool idle, struct pollfd *fds,
-    int64_t *wake_at);
-bool quorum_ear_is_of_use(const struct quorum_ear *e);
-void quorum_ear_drop(struct quorum_ear *e);
+/* Choose a server, unless the present one still names that holder. */
+void quorum_tracking_start(
+    struct quorum_tracking *t, struct quorum *nodes, int64_t deadline);
+/* Whether CLIENT TRACKING is still under way on the connection of N. */
+bool quorum_tracking_occupies(
+    struct quorum_tracking *t, const struct quorum_node *n);
+/* Advance the next request of WAIT if the key has been touched. */
+void quorum_tracking_receive(struct quorum_tracking *t, struct key_wait *wait);
+/* What to poll(2) for: as a backend's watch().  IDLE: between operations. */
+int quorum_tracking_watch(const struct quorum_tracking *t, bool idle,
+    struct pollfd *fds, int64_t *wake_at);
+bool quorum_tracking_is_usable(const struct quorum_tracking *t);
+void quorum_tracking_stop(struct quorum_tracking *t);
 
 /*
  * A holder watches its connections between renewals, and probes a server that

@@ -99,12 +99,16 @@ scripted_begin(struct lock *l, const struct lock_call *c)
 }
 
 static enum result
-scripted_step(struct lock *l, struct lock_outcome *o)
+scripted_perform(
+    struct lock *l, const struct lock_call *c, struct lock_outcome *o)
 {
 	const struct step *s = next_step;
 
-	if (clock_now < step_ends)
-		return RESULT_PENDING;
+	scripted_begin(l, c);
+	while (clock_now < step_ends)
+		if (lock_sleep(l, step_ends, false) == LOCK_SIGNALLED &&
+		    clock_now < step_ends)
+			return RESULT_INTERRUPTED;
 	step_ends = DEADLINE_NEVER;
 	o->connected = o->subscribed = true;
 	if (call.operation == LOCK_LEAVE)
@@ -153,8 +157,7 @@ scripted_publish(struct lock *l)
 static struct lock_backend scripted = { .size = sizeof(struct lock),
 	.open = scripted_open,
 	.close = scripted_close,
-	.begin = scripted_begin,
-	.step = scripted_step,
+	.perform = scripted_perform,
 	.watch = scripted_watch,
 	.publish = scripted_publish };
 

@@ -176,25 +176,19 @@ open_lock(struct lock *lock, const struct session_settings *settings)
 	return 0;
 }
 
-static void
-begin(struct lock *lock, const struct lock_call *call)
-{
-	(void)lock;
-	t.releases += call->operation == LOCK_RELEASE;
-}
-
 static enum result
-step(struct lock *lock, struct lock_outcome *out)
+perform(
+    struct lock *lock, const struct lock_call *call, struct lock_outcome *out)
 {
 	(void)lock;
 	(void)out;
+	t.releases += call->operation == LOCK_RELEASE;
 	return RESULT_OK;
 }
 
-static const struct lock_backend backend = { .size = sizeof(struct lock),
-	.open = open_lock,
-	.begin = begin,
-	.step = step };
+static const struct lock_backend backend = {
+	.size = sizeof(struct lock), .open = open_lock, .perform = perform
+};
 static const struct url first = { .endpoint = "db1", .db = 3 },
 			second = { .endpoint = "db2" };
 
@@ -312,7 +306,7 @@ TEST(a_busy_lock_is_described_as_far_as_it_is_known)
 		t.outcomes[0].holder = rivals[i].holder;
 		if (rivals[i].holder.name == NULL)
 			t.outcomes[0].holder.name = name;
-		acquire();
+		(void)acquire();
 		snprintf(expected, sizeof(expected), "busy: busy: %s" NOT_RUN,
 		    rivals[i].text);
 		check_transcript("-n", expected);
@@ -514,7 +508,7 @@ TEST(an_acquired_lock_is_reported_with_its_warnings)
 	assert_false(t.job.retried);
 	t.outcomes[0] = (struct lock_outcome){ .retried = true };
 	t.spec.lock.renewed = false;
-	acquire();
+	(void)acquire();
 	check_transcript("a lease that nobody renews", LOCKED);
 	assert_true(t.job.retried);
 }
@@ -559,7 +553,7 @@ TEST(the_options_decide_how_long_the_call_waits)
 		set_up(state);
 		t.spec.waiting = *how;
 		t.spec.fallback.url = waits[i].fallback ? &second : NULL;
-		acquire();
+		(void)acquire();
 		CHECK(row, p->full_attempt, how->full_attempt);
 		CHECK(row, p->wait_until,
 		    how->wait_ms == -1 ? DEADLINE_NEVER
@@ -703,7 +697,7 @@ TEST(the_children_of_others_are_reaped_only_during_the_wait)
 	assert_int_equal(
 	    waitid(P_PID, (id_t)child, &info, WEXITED | WNOWAIT), 0);
 	t.meanwhile = leave_a_child;
-	acquire();
+	(void)acquire();
 	assert_true(signal(SIGCHLD, SIG_DFL) == SIG_DFL);
 }
 
@@ -756,7 +750,7 @@ TEST(verbose_names_the_holder_each_minute_and_when_it_changes)
 {
 	t.verbose = true;
 	t.meanwhile = wait_for_minutes;
-	acquire();
+	(void)acquire();
 }
 
 static const struct audience {
@@ -845,7 +839,7 @@ TEST(a_wait_is_shown_only_to_those_who_look_on)
 			t.spec.program.argv = NULL;
 		t.outcomes[0].answered = audience->answered;
 		t.meanwhile = wait_before_audience;
-		acquire();
+		(void)acquire();
 		check_text(audience->name, t.drawn, NULL);
 	}
 }
@@ -917,7 +911,7 @@ TEST(a_warning_of_the_backend_precedes_the_wait)
 	wary = backend;
 	wary.warning = warn;
 	t.spec.server.backend = &wary;
-	acquire();
+	(void)acquire();
 	check_transcript("a warning", "warning: careful\n" LOCKED);
 }
 
@@ -954,7 +948,7 @@ TEST(the_live_line_counts_whole_seconds)
 {
 	t.terminal = true;
 	t.meanwhile = draw_later;
-	acquire();
+	(void)acquire();
 }
 
 RUN_TESTS(.before_each = set_up)

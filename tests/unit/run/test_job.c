@@ -104,23 +104,18 @@ open_lock(struct lock *lock, const struct session_settings *settings)
 	return 0;
 }
 
-static void
-begin(struct lock *lock, const struct lock_call *call)
+static enum result
+perform(
+    struct lock *lock, const struct lock_call *call, struct lock_outcome *out)
 {
+	(void)out;
 	(void)lock;
 	t.release = *call;
 	if (call->run == NULL)
-		return;
+		return RESULT_OK;
 	t.run = *call->run;
 	snprintf(t.output, sizeof(t.output), "%.*s", (int)t.run.output_len,
 	    t.run.output_len > 0 ? t.run.output : "");
-}
-
-static enum result
-step(struct lock *lock, struct lock_outcome *out)
-{
-	(void)lock;
-	(void)out;
 	return RESULT_OK;
 }
 
@@ -135,8 +130,7 @@ set_up(void **state)
 						  LOCK_HAS_MEMORY,
 				  .size = sizeof(struct lock),
 				  .open = open_lock,
-				  .begin = begin,
-				  .step = step },
+				  .perform = perform },
 		.spec = { .server = { .backend = &t.backend,
 			      .prefix = "p",
 			      .connect_ms = 5000 },

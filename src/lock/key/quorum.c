@@ -61,7 +61,8 @@ open_all(struct lock *lock, const struct session_settings *settings)
 
 	lock->fence = -1;
 	p->wait.poll_ms = POLL_MS;
-	return quorum_open(&p->nodes, settings);
+	quorum_open(&p->nodes, settings);
+	return 0;
 }
 
 static void

@@ -71,8 +71,8 @@ struct quorum {
 	int64_t patience;	    /* when to stop waiting for stragglers */
 };
 
-/* A node for each URL of SETTINGS.  Returns 0, or -1 (out of memory). */
-int quorum_open(struct quorum *q, const struct session_settings *settings);
+/* A node for each URL of SETTINGS. */
+void quorum_open(struct quorum *q, const struct session_settings *settings);
 void quorum_close(struct quorum *q);
 
 /*

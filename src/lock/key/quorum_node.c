@@ -8,25 +8,20 @@
 /* How long a release waits for the reply to a node's previous request. */
 #define RELEASE_GRACE (5 * DEADLINE_MS)
 
-int
+void
 quorum_open(struct quorum *q, const struct session_settings *settings)
 {
 	const struct url *url = settings->url;
 
 	for (; url != NULL && q->count < LIMIT_SERVERS; url = url->next) {
 		struct session_settings own = *settings;
-		struct session *session;
 
 		own.url = url;
 		own.no_redirects = true;
-		session = session_new(&own);
-		if (session == NULL)
-			return -1;
 		key_client_init(&q->all[q->count++].client, &key_kind_redis_py,
-		    session, url, 0);
+		    session_new(&own), url, 0);
 	}
 	q->majority = q->count / 2 + 1;
-	return 0;
 }
 
 void

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "lock/key/quorum.h"
 #include "lock/operator.h"
 #include "redis/url/url.h"
@@ -15,10 +16,9 @@
 int
 quorum_operator_open(struct operator* a, const struct session_settings *s)
 {
-	struct quorum *q = a->state = calloc(1, sizeof(*q));
+	struct quorum *q = a->state = memory_zeroed(1, sizeof(*q));
 
-	if (q == NULL || quorum_open(q, s) == -1)
-		return -1;
+	quorum_open(q, s);
 	for (int i = 0; i < q->count; i++)
 		session_cap(q->all[i].client.session, OPERATOR_REPLY_CAP);
 	return 0;

@@ -4,7 +4,7 @@
  * it like a single server.
  *
  * Steps of use: quorum_operator_open(); quorum_operator_call() any number of
- * times; quorum_operator_close(), even if opening failed.
+ * times; quorum_operator_close().
  */
 #ifndef QUORUM_OPERATOR_H
 #define QUORUM_OPERATOR_H
@@ -19,7 +19,7 @@ struct quorum;
 struct session_settings;
 struct snapshot;
 
-/* Make A's state a struct quorum, which A owns.  Returns 0, or -1. */
+/* Make A's state a struct quorum, which A owns. */
 int quorum_operator_open(struct operator* a, const struct session_settings *s);
 void quorum_operator_close(struct operator* a);
 

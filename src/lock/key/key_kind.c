@@ -59,11 +59,10 @@ is_binary(const struct span *value)
 static bool
 is_python_redis_lock_token(const char *name, const struct span *value)
 {
-	struct span text = { value->at, value->len };
-	bool is_base64 = span_only(text, "+/") && !is_binary(value);
+	bool is_base64 = span_only(*value, "+/") && !is_binary(value);
 
-	return (text.len == 24 && is_base64) ||
-	       (text.len == 16 && is_binary(value)) ||
+	return (value->len == 24 && is_base64) ||
+	       (value->len == 16 && is_binary(value)) ||
 	       is_redis_py_token(name, value);
 }
 

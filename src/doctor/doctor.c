@@ -401,17 +401,17 @@ try_rights(struct visit *v)
 static void
 tell_rights(struct visit *v, bool proved)
 {
-	enum refusal refusal = proved ? REFUSAL_NONE : refusal_of(&v->f);
+	enum failure_cause cause = proved ? FAILURE_OTHER : v->f.cause;
 	struct doctor_finding f;
 
-	if (refusal == REFUSAL_TIME)
+	if (cause == FAILURE_NO_TIME)
 		doctor_rights_lack_time(&v->rights);
 	for (size_t n = 0; n < DOCTOR_COMMANDS; n++) {
 		doctor_rights_judge(
 		    &v->rights, n, v->facts.user, v->doctor->settings, &f);
 		/* Another reason than the rights, or one that is not tried. */
 		if (n == 0 && !proved &&
-		    (f.level != DOCTOR_PROBLEM || refusal != REFUSAL_NONE))
+		    (f.level != DOCTOR_PROBLEM || refusal_is_cause(cause)))
 			tell_failure(v, f.check, "");
 		else
 			v->doctor->found(v->doctor->arg, &f);

@@ -128,10 +128,11 @@ static void
 note_error(struct doctor_rights *r, size_t n, const char *text)
 {
 	struct reply_denial denial = reply_denied(text);
+	enum failure_cause cause = reply_judge(text).cause;
 	bool by_eval = denial.right != REPLY_RIGHT_COMMAND ||
 		       strcmp(denial.command, "eval") == 0;
 
-	r->full |= strncmp(text, "OOM", 3) == 0;
+	r->full |= cause == FAILURE_SERVER_FULL;
 	r->database_denied |= denial.right == REPLY_RIGHT_DATABASE;
 	if (denial.right == REPLY_RIGHT_ABSENT)
 		r->has[n] = DOCTOR_ABSENT;
@@ -143,7 +144,7 @@ note_error(struct doctor_rights *r, size_t n, const char *text)
 	else if (by_eval && has_word(n, PUSH))
 		r->has[n] = DOCTOR_UNTRIED;
 	else if (denial.right == REPLY_RIGHT_COMMAND ||
-		 strncmp(text, "NOPERM", 6) == 0)
+		 cause == FAILURE_NO_PERMISSION)
 		r->has[n] = DOCTOR_LACKS;
 }
 

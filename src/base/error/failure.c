@@ -5,20 +5,57 @@
 #include <stdio.h>
 #include <string.h>
 
+/* Replace the text of F from byte AT on. */
+[[gnu::format(printf, 3, 0)]] static void
+write_text(struct failure *f, size_t at, const char *format, va_list args)
+{
+	/* Not straight into F: the arguments may point there. */
+	char text[sizeof(f->text)];
+
+	if (vsnprintf(text, sizeof(text) - at, format, args) < 0)
+		text[0] = '\0';
+	memcpy(f->text + at, text, strlen(text) + 1);
+}
+
 int
 failure_set(struct failure *f, int status, const char *format, ...)
 {
-	char text[sizeof(f->text)];
 	va_list args;
 
-	if (f == NULL)
+	if (f == nullptr)
 		return -1;
-	/* Not straight into F: the arguments may point there. */
 	va_start(args, format);
-	if (vsnprintf(text, sizeof(text), format, args) < 0)
-		text[0] = '\0';
+	write_text(f, 0, format, args);
 	va_end(args);
-	memcpy(f->text, text, strlen(text) + 1);
 	f->status = status;
+	f->cause = FAILURE_OTHER;
 	return -1;
+}
+
+int
+failure_set_caused(struct failure *f, int status, enum failure_cause cause,
+    const char *format, ...)
+{
+	va_list args;
+
+	if (f == nullptr)
+		return -1;
+	va_start(args, format);
+	write_text(f, 0, format, args);
+	va_end(args);
+	f->status = status;
+	f->cause = cause;
+	return -1;
+}
+
+void
+failure_append(struct failure *f, const char *format, ...)
+{
+	va_list args;
+
+	if (f == nullptr)
+		return;
+	va_start(args, format);
+	write_text(f, strlen(f->text), format, args);
+	va_end(args);
 }

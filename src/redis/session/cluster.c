@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/error/failure.h"
 #include "redis/url/locator.h"
 
 bool
@@ -38,4 +39,19 @@ cluster_is_moving(const char *text)
 	return strstr(text, "TRYAGAIN ") != NULL ||
 	       strstr(text, "non local key") != NULL ||
 	       strstr(text, "during rehashing") != NULL;
+}
+
+bool
+cluster_slot_is_moving(const struct failure *f)
+{
+	return f->cause == FAILURE_SLOT_MOVING ||
+	       f->cause == FAILURE_NON_LOCAL_KEY;
+}
+
+bool
+cluster_is_sender(const struct failure *f)
+{
+	return f->cause == FAILURE_MOVED || f->cause == FAILURE_ASK ||
+	       f->cause == FAILURE_CLUSTER_DOWN ||
+	       f->cause == FAILURE_CLUSTER_MODE;
 }

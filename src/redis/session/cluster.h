@@ -6,6 +6,7 @@
 #ifndef CLUSTER_H
 #define CLUSTER_H
 
+struct failure;
 struct locator;
 
 #define CLUSTER_HOST 256
@@ -22,5 +23,9 @@ bool cluster_parse_redirect(const char *text, struct cluster_target *to);
 bool cluster_redirect(struct locator *locator, const char *text);
 /* Whether TEXT quotes an error about keys in a slot that is being moved. */
 bool cluster_is_moving(const char *text);
+/* Whether F is about keys in a slot that is being moved. */
+bool cluster_slot_is_moving(const struct failure *f);
+/* Whether F shows that a server that should stand alone is in a cluster. */
+bool cluster_is_sender(const struct failure *f);
 
 #endif

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "redis/session/proxy.h"
 
-#include <string.h>
-
 #include "redis/session/refusal.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
@@ -13,7 +11,8 @@
 bool
 proxy_suspected(const struct failure *f)
 {
-	return strstr(f->text, "' closed the connection") != NULL;
+	return f->cause == FAILURE_CLOSED ||
+	       f->cause == FAILURE_CLOSED_AT_SUBSCRIBE;
 }
 
 bool
@@ -40,7 +39,7 @@ proxy_diagnose(const struct session_settings *settings, int64_t deadline,
 	static const char *const setname[] = { "CLIENT", "SETNAME",
 		"netflock" };
 	static const char *const subscribe[] = { "SUBSCRIBE", "netflock:" };
-	bool subscribed = strstr(f->text, " at SUBSCRIBE") != NULL;
+	bool subscribed = f->cause == FAILURE_CLOSED_AT_SUBSCRIBE;
 	const struct session_request q = { .kind = SESSION_ASK,
 		.argc = subscribed ? 2 : 3,
 		.argv = subscribed ? subscribe : setname,
@@ -62,7 +61,7 @@ proxy_diagnose(const struct session_settings *settings, int64_t deadline,
 	session_free(s);
 	if (confirmed)
 		refusal_describe(f, STATUS_UNAVAILABLE, url.endpoint,
-		    subscribed ? REFUSAL_SUBSCRIBE : REFUSAL_SETNAME,
+		    subscribed ? FAILURE_NO_SUBSCRIBE : FAILURE_NO_SETNAME,
 		    "it closes the connection");
 	return confirmed;
 }

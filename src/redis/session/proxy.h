@@ -20,7 +20,7 @@ bool proxy_closes_at(struct session *s, const struct session_request *q);
 /*
  * F is the failure of a session with SETTINGS.  If it is suspected, test on new
  * connections whether CLIENT SETNAME or SUBSCRIBE caused it.  If so, describe
- * that in F (refusal_of()) and return true.  Blocks until DEADLINE at most,
+ * that in F (refusal.h) and return true.  Blocks until DEADLINE at most,
  * or until INTERRUPT_FD (-1: none) is readable.
  */
 bool proxy_diagnose(const struct session_settings *settings, int64_t deadline,

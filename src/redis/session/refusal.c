@@ -1,37 +1,33 @@
 /* SPDX-License-Identifier: MIT */
 #include "redis/session/refusal.h"
 
-#include <string.h>
-
-#include "base/error/failure.h"
+#include <stddef.h>
 
 /* Locks of different protocols do not exclude each other: hence "all hosts". */
 static const struct {
 	const char *command, *advice;
 } refusals[] = {
-	[REFUSAL_TIME] = { "TIME in scripts",
+	[FAILURE_NO_TIME] = { "TIME in scripts",
 	    "use --protocol redis-py on all hosts" },
-	[REFUSAL_SUBSCRIBE] = { "SUBSCRIBE",
+	[FAILURE_NO_SUBSCRIBE] = { "SUBSCRIBE",
 	    "run works with -n, or with --protocol redis-py on all hosts; "
 	    "portalocker does not" },
-	[REFUSAL_SETNAME] = { "CLIENT SETNAME",
+	[FAILURE_NO_SETNAME] = { "CLIENT SETNAME",
 	    "no mode works through such a proxy: connect to the server "
 	    "itself" },
 };
 
-void
-refusal_describe(struct failure *f, int status, const char *endpoint,
-    enum refusal what, const char *how)
+bool
+refusal_is_cause(enum failure_cause cause)
 {
-	failure_set(f, status, "'%s' refuses %s: %s (%s)", endpoint,
-	    refusals[what].command, how, refusals[what].advice);
+	return (size_t)cause < sizeof(refusals) / sizeof(*refusals) &&
+	       refusals[cause].command != nullptr;
 }
 
-enum refusal
-refusal_of(const struct failure *f)
+void
+refusal_describe(struct failure *f, int status, const char *endpoint,
+    enum failure_cause cause, const char *how)
 {
-	for (size_t i = 1; i < sizeof(refusals) / sizeof(*refusals); i++)
-		if (strstr(f->text, refusals[i].advice) != NULL)
-			return (enum refusal)i;
-	return REFUSAL_NONE;
+	failure_set_caused(f, status, cause, "'%s' refuses %s: %s (%s)",
+	    endpoint, refusals[cause].command, how, refusals[cause].advice);
 }

@@ -6,19 +6,12 @@
 #ifndef REFUSAL_H
 #define REFUSAL_H
 
-struct failure;
+#include "base/error/failure.h"
 
-enum refusal {
-	REFUSAL_NONE,
-	REFUSAL_TIME, /* in a script */
-	REFUSAL_SUBSCRIBE,
-	REFUSAL_SETNAME
-};
-
-/* Set F, which may be NULL: ENDPOINT refuses WHAT, and HOW it does. */
+/* Whether CAUSE is the refusal of such a command, as FAILURE_NO_TIME is. */
+bool refusal_is_cause(enum failure_cause cause);
+/* Set F, which may be NULL: ENDPOINT refuses as CAUSE says, and HOW it does. */
 void refusal_describe(struct failure *f, int status, const char *endpoint,
-    enum refusal what, const char *how);
-/* What refusal_describe() has put into F, or REFUSAL_NONE. */
-enum refusal refusal_of(const struct failure *f);
+    enum failure_cause cause, const char *how);
 
 #endif

@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/error/result.h"
+#include "base/error/failure.h"
 
 struct redisReader;
 struct reply;
@@ -64,8 +64,11 @@ struct reply_verdict {
 	enum result result; /* RETRY, REFUSED or FAILED */
 	int status;	    /* exit status it leads to */
 	bool elsewhere;	    /* another server is the right one */
+	enum failure_cause cause;
 };
 struct reply_verdict reply_judge(const char *text);
+/* The cause in the verdict on R.  FAILURE_OTHER if R is no error. */
+enum failure_cause reply_cause(const struct reply *r);
 
 /*
  * The part of TEXT that is for people: *LEN bytes, without the place in a

@@ -16,88 +16,100 @@
 #define EXECUTING "The user executing the script "
 
 struct meaning {
-	const char *code;
+	const char *words;
 	struct reply_verdict verdict;
 	const char *advice; /* NULL for none */
 };
 
-/* Verdicts. */
-#define NOT_NOW RESULT_RETRY, STATUS_UNAVAILABLE, false
-#define ELSEWHERE RESULT_RETRY, STATUS_UNAVAILABLE, true
-#define REFUSED RESULT_REFUSED, STATUS_REFUSED, false
-#define USELESS RESULT_FAILED, STATUS_CONFIG, false
+/* Verdicts, but for their cause. */
+#define NOT_NOW .result = RESULT_RETRY, .status = STATUS_UNAVAILABLE
+#define ELSEWHERE NOT_NOW, .elsewhere = true
+#define REFUSED .result = RESULT_REFUSED, .status = STATUS_REFUSED
+#define USELESS .result = RESULT_FAILED, .status = STATUS_CONFIG
+#define FAILED .result = RESULT_FAILED, .status = STATUS_UNAVAILABLE
 
 #define MASTER "it is a replica: name its master"
 #define NODE                                                            \
 	"the nodes of its cluster do not agree which of them has this " \
 	"lock: see CLUSTER NODES"
 #define PASSWORD "the password: --password-file, REDISCLI_AUTH or the URL"
+#define DISK "free space on its disk, or see its log for another cause"
 
 /* By the word that an error begins with. */
 static const struct meaning codes[] = {
-	{ "LOADING", { NOT_NOW },
+	{ "LOADING", { NOT_NOW, .cause = FAILURE_LOADING },
 	    "it has just started: wait until it has loaded its data" },
 	{ "BUSY", { NOT_NOW },
 	    "a Lua script blocks the server: SCRIPT KILL ends it; "
 	    "SHUTDOWN NOSAVE loses unsaved data" },
-	{ "TRYAGAIN", { NOT_NOW }, NULL },
-	{ "CLUSTERDOWN", { ELSEWHERE },
+	{ "TRYAGAIN", { NOT_NOW, .cause = FAILURE_SLOT_MOVING }, NULL },
+	{ "CLUSTERDOWN", { ELSEWHERE, .cause = FAILURE_CLUSTER_DOWN },
 	    "nodes of its cluster are missing: see CLUSTER INFO" },
 	{ "NOREPLICAS", { NOT_NOW },
 	    "it has fewer replicas than min-replicas-to-write requires" },
-	{ "MISCONF", { NOT_NOW },
-	    "free space on its disk, or see its log for another cause" },
-	{ "OOM", { NOT_NOW }, "raise maxmemory, or delete what is not needed" },
+	{ "MISCONF", { NOT_NOW }, DISK },
+	{ "OOM", { NOT_NOW, .cause = FAILURE_SERVER_FULL },
+	    "raise maxmemory, or delete what is not needed" },
 	{ "MASTERDOWN", { ELSEWHERE }, MASTER },
 	{ "READONLY", { ELSEWHERE }, MASTER },
 	{ "UNBLOCKED", { ELSEWHERE }, NULL },
-	{ "MOVED", { ELSEWHERE }, NODE },
-	{ "ASK", { ELSEWHERE }, NODE },
-	{ "NOAUTH", { REFUSED }, PASSWORD },
-	{ "WRONGPASS", { REFUSED }, PASSWORD },
-	{ "NOPERM", { REFUSED }, NULL },
+	{ "MOVED", { ELSEWHERE, .cause = FAILURE_MOVED }, NODE },
+	{ "ASK", { ELSEWHERE, .cause = FAILURE_ASK }, NODE },
+	{ "NOAUTH", { REFUSED, .cause = FAILURE_LOGIN }, PASSWORD },
+	{ "WRONGPASS", { REFUSED, .cause = FAILURE_WRONG_PASSWORD }, PASSWORD },
+	{ "NOPERM", { REFUSED, .cause = FAILURE_NO_PERMISSION }, NULL },
 	{ "DENIED", { REFUSED }, NULL },
 	{ "WRONGTYPE", { USELESS }, NULL },
-	{ "CROSSSLOT", { USELESS }, NULL },
+	{ "CROSSSLOT", { USELESS, .cause = FAILURE_CROSS_SLOT }, NULL },
+	{ "NOSCRIPT", { FAILED, .cause = FAILURE_UNKNOWN_SCRIPT }, NULL },
 };
 
-/* By what an error of the code ERR says. */
+/* By what an error of the code ERR says.  The first row that fits counts. */
 static const struct meaning phrases[] = {
+	/* It goes on to quote the arguments, in which any words may stand. */
+	{ "ERR unknown command ", { FAILED }, NULL },
+	{ "ERR AUTH ", { FAILED, .cause = FAILURE_LOGIN }, NULL },
 	{ "max number of clients", { NOT_NOW }, "raise its maxclients" },
 	/* Nobody may send this much before AUTH. */
-	{ "unauthenticated ", { REFUSED }, PASSWORD },
+	{ "unauthenticated ", { REFUSED, .cause = FAILURE_LOGIN }, PASSWORD },
 	{ "ACL failure in script", { REFUSED }, NULL },
 	{ EXECUTING, { REFUSED }, NULL },
 	/* Its slot is on the way to another node, and so are some of its keys. */
-	{ "non local key", { NOT_NOW }, NULL },
-	{ "accessed during rehashing", { NOT_NOW }, NULL },
+	{ "non local key", { NOT_NOW, .cause = FAILURE_NON_LOCAL_KEY }, NULL },
+	{ "accessed during rehashing",
+	    { NOT_NOW, .cause = FAILURE_SLOT_MOVING }, NULL },
 	/* Atomic slot migration: the old owner deletes its copy. */
 	{ "slot being trimmed", { NOT_NOW }, NULL },
+	{ "cluster mode", { FAILED, .cause = FAILURE_CLUSTER_MODE }, NULL },
 };
 
+static const struct meaning unknown = { .verdict = { FAILED } };
+
+/* By the first word of TEXT; or NULL. */
 static const struct meaning *
 meaning_of_code(const char *text)
 {
 	struct span code = { text, strcspn(text, " ") };
 
 	for (size_t i = 0; i < sizeof(codes) / sizeof(*codes); i++)
-		if (span_is(code, codes[i].code))
+		if (span_is(code, codes[i].words))
 			return &codes[i];
 	return NULL;
 }
 
-/* NULL: an error that we do not know. */
 static const struct meaning *
 meaning_of(const char *text)
 {
 	const struct meaning *m = meaning_of_code(text);
 
-	/* Up to 6.2 what a script caught and returned begins with its place. */
-	if (m != NULL || (strncmp(text, "ERR ", 4) != 0 &&
-			     strncmp(text, PLACE, sizeof(PLACE) - 1) != 0))
+	if (m != NULL)
 		return m;
+	/* Up to 6.2 what a script caught and returned begins with its place. */
+	if (strncmp(text, "ERR ", 4) != 0 &&
+	    strncmp(text, PLACE, sizeof(PLACE) - 1) != 0)
+		return &unknown;
 	for (size_t i = 0; i < sizeof(phrases) / sizeof(*phrases); i++)
-		if (strstr(text, phrases[i].code) != NULL)
+		if (strstr(text, phrases[i].words) != NULL)
 			return &phrases[i];
 	/*
 	 * Up to Redis 6.2 the error of a command inside a script comes wrapped:
@@ -105,20 +117,26 @@ meaning_of(const char *text)
 	 * @user_script: 1: -OOM command not allowed ...".  Later ones begin
 	 * with the code.
 	 */
-	for (; m == NULL && (text = strstr(text, ": ")) != NULL; text += 2)
+	for (; (text = strstr(text, ": ")) != NULL; text += 2) {
 		m = meaning_of_code(text + (text[2] == '-' ? 3 : 2));
-	return m;
+		/* A script that has run must not be sent again as unknown. */
+		if (m != NULL && m->verdict.cause != FAILURE_UNKNOWN_SCRIPT)
+			return m;
+	}
+	return &unknown;
 }
 
 struct reply_verdict
 reply_judge(const char *text)
 {
-	const struct meaning *m = meaning_of(text);
+	return meaning_of(text)->verdict;
+}
 
-	if (m != NULL)
-		return m->verdict;
-	return (
-	    struct reply_verdict){ RESULT_FAILED, STATUS_UNAVAILABLE, false };
+enum failure_cause
+reply_cause(const struct reply *r)
+{
+	return reply_kind(r) == REPLY_ERROR ? reply_judge(reply_text(r)).cause
+					    : FAILURE_OTHER;
 }
 
 const char *
@@ -126,13 +144,14 @@ reply_advice(const char *text)
 {
 	const struct meaning *m = meaning_of(text);
 
+	if (m->advice == NULL)
+		return "";
 	/* A failed append-only log gives MISCONF too, but has no setting. */
-	if (m != NULL && strcmp(m->code, "MISCONF") == 0 &&
+	if (strcmp(m->words, "MISCONF") == 0 &&
 	    strstr(text, "RDB snapshots") != NULL)
-		return "free space on its disk, or see its log for another "
-		       "cause; CONFIG SET stop-writes-on-bgsave-error no "
-		       "allows writes meanwhile";
-	return m != NULL && m->advice != NULL ? m->advice : "";
+		return DISK "; CONFIG SET stop-writes-on-bgsave-error no "
+			    "allows writes meanwhile";
+	return m->advice;
 }
 
 const char *

@@ -152,12 +152,16 @@ lost(struct session *s)
 	/* What Redis does at a TLS port, and what others do. */
 	const char *hint =
 	    url->tls || url->unix_socket ? "" : locator_tls_hint(s->locator);
+	enum failure_cause cause = FAILURE_CLOSED;
 
 	if (s->request.kind == SESSION_SUBSCRIBE &&
-	    s->locator->contact == LOCATOR_SERVER)
+	    s->locator->contact == LOCATOR_SERVER) {
+		cause = FAILURE_CLOSED_AT_SUBSCRIBE;
 		hint = " at SUBSCRIBE";
-	return session_fail(s, RESULT_BROKEN, "'%s' closed the connection%s",
-	    session_endpoint(s), hint);
+	}
+	failure_set_caused(session_reason(s), STATUS_UNAVAILABLE, cause,
+	    "'%s' closed the connection%s", session_endpoint(s), hint);
+	return RESULT_BROKEN;
 }
 
 static enum result

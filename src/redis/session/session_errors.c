@@ -251,17 +251,17 @@ repeat(const struct session *s, const char *text, char *dst, size_t size)
 	const char *fault = stray_space(
 	    file != NULL ? file->current : s->settings.url->login.password);
 	const char *advice = reply_advice(text), *core;
+	enum failure_cause cause = reply_judge(text).cause;
 	char said[QUOTE_MAX + 8];
 	size_t len;
 
 	if (s->settings.url->sentinel &&
-	    (strstr(advice, "password") != NULL ||
-		strncmp(text, "ERR AUTH ", 9) == 0))
+	    (cause == FAILURE_LOGIN || cause == FAILURE_WRONG_PASSWORD))
 		advice = "the Sentinels' password: --sentinel-password-file, "
 			 "or sentinel_password in the URL";
 	core = reply_core(text, &len);
 	quote(s, said, core, len);
-	if (fault == NULL || strncmp(text, "WRONGPASS", 9) != 0)
+	if (fault == NULL || cause != FAILURE_WRONG_PASSWORD)
 		(void)snprintf(dst, size, *advice != '\0' ? "%s (%s)" : "%s",
 		    said, advice);
 	else if (file != NULL)
@@ -273,37 +273,32 @@ repeat(const struct session *s, const char *text, char *dst, size_t size)
 		    said, fault);
 }
 
-/* Which command the error TEXT refuses, if no ACL rule is known to help. */
-static enum refusal
-refused_command(const struct session *s, const char *text)
+/* The cause in V, unless TEXT refuses a command, and no ACL rule would help. */
+static enum failure_cause
+request_cause(const struct session *s, const char *text, struct reply_verdict v)
 {
 	if (reply_denied(text).right > REPLY_RIGHT_ABSENT ||
-	    (reply_judge(text).result != RESULT_FAILED &&
-		strncmp(text, "NOPERM", 6) != 0))
-		return REFUSAL_NONE;
+	    (v.result != RESULT_FAILED && v.cause != FAILURE_NO_PERMISSION))
+		return v.cause;
 	if (s->request.kind == SESSION_SUBSCRIBE)
-		return REFUSAL_SUBSCRIBE;
-	return strstr(text, " [TIME]") != NULL ? REFUSAL_TIME : REFUSAL_NONE;
+		return FAILURE_NO_SUBSCRIBE;
+	return strstr(text, " [TIME]") != NULL ? FAILURE_NO_TIME : v.cause;
 }
 
-struct reply_verdict
-session_judge(const struct session *s, const char *text,
-    enum session_topic topic, struct failure *f)
+/* Set the status and the text of F for the error TEXT, whose verdict is V. */
+static void
+describe(const struct session *s, const char *text, enum session_topic topic,
+    struct reply_verdict v, struct failure *f)
 {
 	const struct url *url = s->settings.url;
 	const char *endpoint = session_endpoint(s);
-	struct reply_verdict v = reply_judge(text);
 	struct reply_denial d = denied(s->request.script, text);
-	enum refusal refusal = refused_command(s, text);
 	char said[SAID_MAX];
 
-	if (v.result == RESULT_FAILED && topic == TOPIC_AUTH)
-		v = (struct reply_verdict){ RESULT_REFUSED, STATUS_REFUSED,
-			false };
 	if (!explain(s, d, said, sizeof(said)))
 		repeat(s, text, said, sizeof(said));
-	if (topic == TOPIC_REQUEST && refusal != REFUSAL_NONE)
-		refusal_describe(f, v.status, endpoint, refusal, said);
+	if (refusal_is_cause(v.cause))
+		refusal_describe(f, v.status, endpoint, v.cause, said);
 	/* In redis://WORD@HOST, other clients take WORD for the password. */
 	else if (v.result == RESULT_REFUSED && topic == TOPIC_AUTH &&
 		 !url->sentinel && url->login.password == NULL &&
@@ -334,6 +329,24 @@ session_judge(const struct session *s, const char *text,
 		failure_set(f, v.status, "'%s' says: %s", endpoint, said);
 	if (v.result == RESULT_REFUSED)
 		url_add_hint(f, url->login.hint);
+}
+
+struct reply_verdict
+session_judge(const struct session *s, const char *text,
+    enum session_topic topic, struct failure *f)
+{
+	struct reply_verdict v = reply_judge(text);
+
+	if (topic == TOPIC_REQUEST)
+		v.cause = request_cause(s, text, v);
+	if (topic == TOPIC_AUTH && v.result == RESULT_FAILED) {
+		v.result = RESULT_REFUSED;
+		v.status = STATUS_REFUSED;
+	}
+	if (f != nullptr) {
+		describe(s, text, topic, v, f);
+		f->cause = v.cause;
+	}
 	return v;
 }
 

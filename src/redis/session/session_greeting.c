@@ -95,16 +95,16 @@ session_greet(struct session *s)
 static bool
 greeting_failed(enum session_topic topic, const struct reply *reply)
 {
-	const char *text = reply_text(reply);
-
 	if (reply_kind(reply) != REPLY_ERROR || topic == TOPIC_ROUTE)
 		return false;
+
+	struct reply_verdict v = reply_judge(reply_text(reply));
+
 	if (topic == TOPIC_DEFAULT_AUTH)
-		return reply_judge(text).result != RESULT_FAILED &&
-		       !reply_is_error(reply, "WRONGPASS");
+		return v.result != RESULT_FAILED &&
+		       v.cause != FAILURE_WRONG_PASSWORD;
 	return topic < TOPIC_NAME ||
-	       (reply_judge(text).result != RESULT_FAILED &&
-		   strncmp(text, "NOPERM", 6) != 0);
+	       (v.result != RESULT_FAILED && v.cause != FAILURE_NO_PERMISSION);
 }
 
 /* A connection stays logged in when a second AUTH fails. */
@@ -165,13 +165,13 @@ session_hear_greetings(struct session *s)
 		if (r != RESULT_OK)
 			return r;
 		topic = s->greetings[s->greetings_heard++];
-		s->primary->down |= reply_is_error(reply, "LOADING");
+		s->primary->down |= reply_cause(reply) == FAILURE_LOADING;
 		if (s->verdict == RESULT_OK)
 			s->verdict = judge_greeting(s, topic, reply);
 		if (s->verdict == RESULT_REFUSED)
 			session_optional_fail(s);
 		if (topic == TOPIC_ROUTE && s->verdict == RESULT_OK &&
-		    strncmp(reply_text(reply), "MOVED ", 6) == 0 &&
+		    reply_cause(reply) == FAILURE_MOVED &&
 		    cluster_redirect(s->locator, reply_text(reply)))
 			r = RESULT_RETRY;
 		reply_free(reply);

@@ -238,7 +238,7 @@ judge_error(struct session *s, const char *text)
 	struct reply_verdict v;
 
 	if (s->question == QUESTION_REQUEST && s->request.script != NULL &&
-	    strncmp(text, "NOSCRIPT", 8) == 0) {
+	    reply_judge(text).cause == FAILURE_UNKNOWN_SCRIPT) {
 		s->uncached = true;
 		return s->awaited == 0 ? proceed(s)
 				       : drop_broken(s, "lost a loaded script");

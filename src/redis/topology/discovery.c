@@ -279,8 +279,9 @@ fail(const struct locator *locator, const struct asked *one,
 		return failure_as(RESULT_BROKEN, f, STATUS_UNAVAILABLE,
 		    "cannot find the master of '%s': no server answers in time",
 		    endpoint);
-	return failure_as(d->result, f, d->why.status,
+	failure_set_caused(f, d->why.status, d->why.cause,
 	    "cannot find the master of '%s': %s", endpoint, d->why.text);
+	return d->result;
 }
 
 /* BEST is named. */

@@ -81,7 +81,7 @@ static bool
 needs_address(struct asked *a, const struct reply *reply)
 {
 	a->view = sentinel_read(reply);
-	a->restricted = strncmp(reply_text(reply), "NOPERM", 6) == 0;
+	a->restricted = reply_cause(reply) == FAILURE_NO_PERMISSION;
 	if (a->view.failover != SENTINEL_STABLE)
 		a->promoting_at = deadline_now();
 	return reply_kind(reply) == REPLY_ERROR ||

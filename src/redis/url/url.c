@@ -495,6 +495,6 @@ url_covers(const struct url *known, const struct url *url)
 void
 url_add_hint(struct failure *f, const char *hint)
 {
-	if (f != NULL && hint != NULL)
-		failure_set(f, f->status, "%s; %s", f->text, hint);
+	if (hint != NULL)
+		failure_append(f, "; %s", hint);
 }

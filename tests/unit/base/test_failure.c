@@ -44,6 +44,34 @@ a_text_may_be_made_of_the_one_before(void **state)
 }
 
 static void
+a_new_failure_never_has_the_cause_of_the_one_before(void **state)
+{
+	struct failure f;
+
+	(void)state;
+	failure_set_caused(&f, 69, FAILURE_CLOSED, "closed");
+	assert_int_equal(f.cause, FAILURE_CLOSED);
+	failure_set(&f, 69, "no reply");
+	assert_int_equal(f.cause, FAILURE_OTHER);
+}
+
+static void
+an_addition_keeps_the_status_and_the_cause(void **state)
+{
+	struct failure f;
+
+	(void)state;
+	failure_set_caused(&f, 69, FAILURE_CLOSED, "closed");
+	failure_append(&f, " (%s)", f.text);
+	assert_string_equal(f.text, "closed (closed)");
+	failure_append(&f, "%2000d", 1);
+	failure_append(&f, "more");
+	assert_int_equal(strlen(f.text), sizeof(f.text) - 1);
+	assert_int_equal(f.status, 69);
+	assert_int_equal(f.cause, FAILURE_CLOSED);
+}
+
+static void
 a_long_text_is_cut(void **state)
 {
 	char text[2000];
@@ -75,6 +103,9 @@ main(void)
 		cmocka_unit_test(a_failure_keeps_status_and_text),
 		cmocka_unit_test(nobody_needs_to_want_the_reason),
 		cmocka_unit_test(a_text_may_be_made_of_the_one_before),
+		cmocka_unit_test(
+		    a_new_failure_never_has_the_cause_of_the_one_before),
+		cmocka_unit_test(an_addition_keeps_the_status_and_the_cause),
 		cmocka_unit_test(a_long_text_is_cut),
 		cmocka_unit_test(a_failure_never_has_the_status_of_a_conflict),
 	};

@@ -122,6 +122,54 @@ means(const char *text, enum result result, int status, bool elsewhere)
 		    "%s: %d %d %d", text, (int)v.result, v.status, v.elsewhere);
 }
 
+#define IN_SCRIPT "ERR Error running script (call to f_1): @user_script:1: "
+
+static void
+each_error_has_its_cause(void **state)
+{
+	static const struct {
+		const char *error;
+		enum failure_cause cause;
+	} cases[] = {
+		{ "LOADING Redis is loading", FAILURE_LOADING },
+		{ "OOM command not allowed", FAILURE_SERVER_FULL },
+		{ IN_SCRIPT "-OOM command not allowed", FAILURE_SERVER_FULL },
+		{ "NOSCRIPT No matching script", FAILURE_UNKNOWN_SCRIPT },
+		{ "NOAUTH Authentication required.", FAILURE_LOGIN },
+		{ "ERR Protocol error: unauthenticated bulk", FAILURE_LOGIN },
+		{ "ERR AUTH <password> called without any", FAILURE_LOGIN },
+		{ "WRONGPASS invalid", FAILURE_WRONG_PASSWORD },
+		{ "NOPERM this user", FAILURE_NO_PERMISSION },
+		{ "MOVED 1 h:1", FAILURE_MOVED },
+		{ "ASK 1 h:1", FAILURE_ASK },
+		{ "CLUSTERDOWN The cluster is down", FAILURE_CLUSTER_DOWN },
+		{ "ERR SELECT is not allowed in cluster mode",
+		    FAILURE_CLUSTER_MODE },
+		{ "CROSSSLOT Keys in request", FAILURE_CROSS_SLOT },
+		{ "TRYAGAIN Multiple keys", FAILURE_SLOT_MOVING },
+		{ "ERR keys were accessed during rehashing",
+		    FAILURE_SLOT_MOVING },
+		{ "ERR Script attempted to access a non local key",
+		    FAILURE_NON_LOCAL_KEY },
+		{ IN_SCRIPT "Lua script attempted to access a non local key",
+		    FAILURE_NON_LOCAL_KEY },
+		{ "BUSY Redis is busy", FAILURE_OTHER },
+		{ "", FAILURE_OTHER },
+		/* The words stand there by chance. */
+		{ "OOMPH", FAILURE_OTHER },
+		{ IN_SCRIPT "NOSCRIPT x", FAILURE_OTHER },
+		{ "NOPERM User CROSSSLOT has no", FAILURE_NO_PERMISSION },
+		{ "ERR unknown command 'get', with args beginning with: "
+		  "'non local key' 'a: OOM b'",
+		    FAILURE_OTHER },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+		if (reply_judge(cases[i].error).cause != cases[i].cause)
+			fail_msg("%s", cases[i].error);
+}
+
 static void
 errors_mean_what_their_code_says(void **state)
 {
@@ -571,9 +619,8 @@ each_reply_has_its_kind_and_its_number(void **state)
 
 		assert_int_equal(reply_kind(r), cases[i].kind);
 		assert_int_equal(reply_number(r), cases[i].number);
-		assert_int_equal(
-		    reply_is_error(r, "OOM"), cases[i].kind == REPLY_ERROR);
-		assert_false(reply_is_error(r, "OOX"));
+		assert_int_equal(reply_cause(r) == FAILURE_SERVER_FULL,
+		    cases[i].kind == REPLY_ERROR);
 		reply_free(r);
 	}
 	reply_forget(&reader);
@@ -676,6 +723,7 @@ main(void)
 		cmocka_unit_test(what_is_not_resp2_is_garbage_at_once),
 		cmocka_unit_test(what_is_announced_too_long_is_not_waited_for),
 		cmocka_unit_test(endless_lines_end_at_the_cap),
+		cmocka_unit_test(each_error_has_its_cause),
 		cmocka_unit_test(errors_mean_what_their_code_says),
 		cmocka_unit_test(errors_inside_scripts_are_found),
 		cmocka_unit_test(

@@ -933,7 +933,8 @@ goodbye_undoes_what_a_stopped_server_does_later(void **state)
 	assert_int_equal(
 	    ask(s, 200, WORDS("SET", "late", "1"), &r), RESULT_TIMEOUT);
 	took(now, 200);
-	call(s, SESSION_GOODBYE, &mark, 2, args, &r);
+	assert_int_equal(
+	    call(s, SESSION_GOODBYE, &mark, 2, args, &r), RESULT_OK);
 	assert_false(session_is_open(s));
 	(void)kill(server, SIGCONT);
 	for (int i = 0; i < 1000; i++) {
@@ -944,7 +945,8 @@ goodbye_undoes_what_a_stopped_server_does_later(void **state)
 	assert_string_equal(answer(other, WORDS("GET", "gone")), "1");
 	assert_string_equal(answer(other, WORDS("EXISTS", "late")), "0");
 	/* Without a connection there is nothing to say. */
-	call(s, SESSION_GOODBYE, &mark, 2, args, &r);
+	assert_int_equal(
+	    call(s, SESSION_GOODBYE, &mark, 2, args, &r), RESULT_OK);
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
 	session_free(s);
 	session_free(other);
@@ -970,7 +972,8 @@ an_interrupt_ends_the_wait(void **state)
 	assert_null(r);
 	took(now, 0);
 	assert_false(session_is_open(s));
-	call(s, SESSION_GOODBYE, &mark, 2, args, &r);
+	assert_int_equal(
+	    call(s, SESSION_GOODBYE, &mark, 2, args, &r), RESULT_OK);
 	/* Not while connecting to a name either. */
 	session_free(s);
 	s = session_to("redis://slow");
@@ -1137,7 +1140,8 @@ another_request_gives_up_the_one_under_way(void **state)
 	assert_true(session_watch(s, &fd) > deadline_now());
 	assert_int_equal(fd.events, POLLIN);
 	/* A goodbye goes behind it, anything else over a new connection. */
-	call(s, SESSION_GOODBYE, &mark, 2, args, &r);
+	assert_int_equal(
+	    call(s, SESSION_GOODBYE, &mark, 2, args, &r), RESULT_OK);
 	wait_log("2 given up");
 	begin(s, WORDS("silent"));
 	assert_int_equal(session_step(s, &r, &why), RESULT_PENDING);

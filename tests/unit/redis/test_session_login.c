@@ -6,7 +6,6 @@
 #include <stdlib.h>
 
 #include "base/secrets/password.h"
-#include "redis/session/refusal.h"
 
 #define SERVER "'" FIRST "' "
 #define AS_USER "redis://me:secret@" FIRST
@@ -598,17 +597,6 @@ static const struct step refusals[] = {
 	    .failure = NO_PERMISSION "SENTINEL" GRANT("+sentinel") },
 };
 TABLE_TEST(a_command_that_nobody_may_use_comes_with_a_way_around, refusals)
-
-TEST(a_refusal_is_recognized_in_its_message)
-{
-	struct failure f;
-
-	for (enum refusal what = REFUSAL_TIME; what <= REFUSAL_SETNAME;
-	    what++) {
-		refusal_describe(&f, STATUS_REFUSED, "db1", what, "no");
-		assert_int_equal(refusal_of(&f), what);
-	}
-}
 
 #define LIKELY(cause) \
 	SERVER "refused: WRONGPASS x (likely cause: the password " cause ")"

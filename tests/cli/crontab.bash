@@ -29,6 +29,11 @@ quiet_pass() {
 	pass "$@"
 	assert_equal "$status:$output:$stderr" 0:: 'status, stdout and stderr'
 }
+# For a test in which RLIMIT_DATA makes malloc(3) fail.
+needs_data_limit() {
+	[ -z "${VARIANT:-}" ] || skip "a sanitizer needs much more memory"
+	not_in_gvisor 'RLIMIT_DATA'
+}
 # A job runs "$BLOCK" until open_gate.
 BLOCK='read -r _ <gate'
 open_gate() { timeout "$PATIENCE" tee gate <<<""; }

@@ -3,19 +3,41 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
+
 #define GAP_LINE_SIZE 64
+constexpr size_t SPARE_SHARE = 4;
+
+/* Make room for LEN more bytes.  Unlike text_add(), this survives a failure. */
+static bool
+reserve(struct text *t, size_t len)
+{
+	size_t size = t->size > 0 ? t->size : GAP_LINE_SIZE;
+
+	while (size - t->len <= len)
+		size *= 2;
+	if (size == t->size)
+		return true;
+	/* Sending the mail takes memory too, so see that some is left. */
+	char *probe = realloc(t->data, size + size / SPARE_SHARE);
+
+	if (probe == nullptr)
+		return false;
+	t->data = memory_need(realloc(probe, size));
+	t->size = size;
+	return true;
+}
 
 void
 body_add(struct body *b, const char *data, size_t len)
 {
-	text_add(&b->text, data, len);
-	if (!b->text.failed)
-		return;
-	b->text.failed = false;
-	body_shorten(b, b->text.len / 2);
-	text_add(&b->text, data, len);
+	if (!reserve(&b->text, len))
+		body_shorten(b, b->text.len / 2);
+	if (reserve(&b->text, len))
+		text_add(&b->text, data, len);
 }
 
 size_t

@@ -101,6 +101,7 @@ abandon_mail(struct spool *s, const char *cause)
 		message_always(s->source->name,
 		    "cannot mail the output, so it follows here: %s", cause);
 		s->log = s->body.text; /* which now owns the memory */
+		log_lines(s, false); /* so that no addition has to double it */
 	} else {
 		message_always(s->source->name,
 		    "cannot mail the output, so it is only in this log: %s",

@@ -380,6 +380,16 @@ flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } 
 	assert_equal "$(cat inbox/* | grep -cxE 'first|last|.*failed with.*'):$(cat inbox/* | flooded)" 3:27000000
 }
 
+@test "a flood that is too large for memory is mailed with a wider gap, and its job goes on" {
+	needs_data_limit
+	use_sendmail
+	crontab "$(named job "echo first; $FLOOD; echo last; exit 3")"
+	run -1 prlimit --data=$((8 << 20)) "$NETFLOCK" "${AS_CRON[@]}" shop
+	assert_output ''
+	has_mails 1
+	assert_equal "$(bodies | grep -cxE 'first|last|.*failed with status 3.*'):$(bodies | flooded)" 3:27000000
+}
+
 # bats test_tags=long
 @test "after a flood, the failure does not wait for a background process, whose end is in the third mail" {
 	use_sendmail

@@ -53,20 +53,18 @@ find_home(const char *inherited)
 	return user != nullptr && *user->pw_dir == '/' ? user->pw_dir : nullptr;
 }
 
-static int
+static void
 copy_variables(struct variables *v, struct variable *last)
 {
 	char **entries = variables_list(last);
-	int result = entries != nullptr ? 0 : -1;
 
-	for (size_t i = 0; result == 0 && entries[i] != nullptr; i++) {
+	for (size_t i = 0; entries[i] != nullptr; i++) {
 		struct span value;
 		struct span name = span_until(span_of(entries[i]), "=", &value);
 
-		result = variables_set(v, name, span_from(value, 1));
+		variables_set(v, name, span_from(value, 1));
 	}
 	free(entries);
-	return result;
 }
 
 int
@@ -86,8 +84,7 @@ home_set(struct variables *v, struct variable *last, const char *inherited,
 		    (unsigned)geteuid());
 	snprintf(
 	    home, sizeof(home), "%s%s%s", base, is_relative ? "/" : "", own);
-	if (copy_variables(v, last) == -1 ||
-	    variables_set(v, span_of("HOME"), span_of(home)) == -1)
-		return failure_set(f, STATUS_OS, "out of memory");
+	copy_variables(v, last);
+	variables_set(v, span_of("HOME"), span_of(home));
 	return 0;
 }

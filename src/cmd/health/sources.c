@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/error/limits.h"
+#include "base/error/memory.h"
 #include "base/text/number.h"
 #include "cmd/health/crontabs.h"
 #include "cmd/health/fleet.h"
@@ -44,17 +45,11 @@ static void
 parse_file(struct file *file, const char *stored)
 {
 	const char *end = strstr(stored, "\n\n");
-	size_t room = 1;
 	char *left, *line;
 
 	if (end == nullptr)
 		return;
-	for (const char *at = stored; at < end; at++)
-		room += *at == '\n';
-	left = file->text = strdup(stored);
-	file->entries = calloc(room, sizeof(*file->entries));
-	if (left == nullptr || file->entries == nullptr)
-		return;
+	left = file->text = memory_need(strdup(stored));
 	left[end - stored] = '\0';
 	file->path = left + (end - stored) + 2;
 	line = strsep(&left, "\n");
@@ -65,12 +60,17 @@ parse_file(struct file *file, const char *stored)
 	    file->host != nullptr && (line = strsep(&left, "\n")) != nullptr) {
 		const char *lines = strsep(&line, " ");
 
-		if (line != nullptr &&
-		    lines[strspn(lines, "0123456789,")] == '\0')
-			file->entries[file->count++] =
-			    (struct entry){ .job = line, .lines = lines };
+		if (line == nullptr ||
+		    lines[strspn(lines, "0123456789,")] != '\0')
+			continue;
+		file->entries = memory_grow(
+		    file->entries, file->count, sizeof(*file->entries));
+		file->entries[file->count++] =
+		    (struct entry){ .job = line, .lines = lines };
 	}
-	qsort(file->entries, file->count, sizeof(*file->entries), by_job);
+	if (file->count > 0)
+		qsort(
+		    file->entries, file->count, sizeof(*file->entries), by_job);
 }
 
 static void
@@ -98,9 +98,7 @@ sources_add(struct sources *s, const struct roster *roster)
 
 	if (find_crontab(s, roster->name) != nullptr)
 		return;
-	c = calloc(1, sizeof(*c) + size);
-	if (c == NULL) /* cppcheck does not know nullptr in C */
-		return;
+	c = memory_zeroed(1, sizeof(*c) + size);
 	memcpy(c->name, roster->name, size);
 	c->exists = roster->host_count > 0;
 	c->common.is_abandoned = fleet_of(roster).hosts_up == 0;

@@ -48,7 +48,7 @@ hold_message(void *arg, enum message_event event, const char *line)
 	if (all->held.len == 0)
 		all->mail_at = deadline_after_ms(HOLD_MS);
 	text_format(&all->held, "%s\n", line);
-	return !all->held.failed;
+	return true;
 }
 
 int

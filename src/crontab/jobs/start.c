@@ -82,7 +82,7 @@ start_prepare(struct start_run *run, const struct start *s)
 		.argv = { (char *)(uintptr_t)job->shell, option,
 		    (char *)(uintptr_t)job->command } };
 	run->variables = variables_list(job->variables);
-	if (run->variables == NULL || redirect_input(job->input) == -1) {
+	if (redirect_input(job->input) == -1) {
 		message_error(
 		    s->name, "cannot prepare the job: %m" MESSAGE_NOT_RUN);
 		return -1;

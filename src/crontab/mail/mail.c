@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/error/failure.h"
+#include "base/error/memory.h"
 #include "base/os/search.h"
 #include "base/owner.h"
 #include "base/secrets/mask.h"
@@ -284,29 +285,24 @@ fill_arguments(struct mail *m, const char *from, struct failure *f)
 	return 0;
 }
 
-/* The job's environment, without the server's password.  NULL: no memory. */
-static const char **
+/* The job's environment, without the server's password. */
+static char **
 make_environment(const struct mail_source *s)
 {
-	char **own = s->variables != NULL ? variables_list(s->variables)
-					  : calloc(1, sizeof(*own));
+	char **all = variables_list(s->variables);
 	size_t count = 0, inherited = 0;
-	const char **all;
 
-	if (own == NULL)
-		return NULL;
-	while (own[count] != NULL)
+	while (all[count] != nullptr)
 		count++;
-	while (environ[inherited] != NULL)
+	while (environ[inherited] != nullptr)
 		inherited++;
-	all = calloc(count + inherited + 1, sizeof(*all));
-	if (all != NULL)
-		memcpy(all, own, count * sizeof(*all));
-	for (size_t i = 0; all != NULL && i < inherited; i++)
+	all =
+	    memory_need(reallocarray(all, count + inherited + 1, sizeof(*all)));
+	for (size_t i = 0; i < inherited; i++)
 		if (!environment_is_secret(environ[i]) &&
-		    variables_find(s->variables, environ[i]) == NULL)
+		    variables_find(s->variables, environ[i]) == nullptr)
 			all[count++] = environ[i];
-	free(own);
+	all[count] = nullptr;
 	return all;
 }
 
@@ -326,10 +322,10 @@ mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
 	if (from != NULL && (!is_address(from) || !is_foldable(from)))
 		from = NULL;
 	*m = (struct mail){ .program = find_program(s),
-		.argv = calloc(
+		.argv = memory_zeroed(
 		    1, sizeof(options) + (strlen(to) + 3) * sizeof(*m->argv)),
 		.envp = make_environment(s),
-		.recipients = strdup(to),
+		.recipients = memory_need(strdup(to)),
 		.encoding = mail_encoding(s) };
 	if (m->encoding == ENCODING_NONE && quoted_is_needed(body))
 		m->encoding = ENCODING_QUOTED;
@@ -341,9 +337,6 @@ mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
 	text_put(&m->head, "Auto-Submitted: auto-generated\n");
 	put_variables(&m->head, s, self.user);
 	text_put(&m->head, "\n");
-	if (m->argv == NULL || m->envp == NULL || m->recipients == NULL ||
-	    m->head.failed)
-		return failure_set(f, STATUS_OS, "out of memory");
 	if (m->program == NULL)
 		return failure_set(f, STATUS_OS, "sendmail has been removed");
 	return fill_arguments(m, from, f);

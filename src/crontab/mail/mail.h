@@ -27,7 +27,8 @@ struct mail_source {
 
 struct mail {
 	char *program;
-	const char **argv, **envp;
+	const char **argv;
+	char **envp;
 	char *recipients;	/* argv points into this */
 	struct text head;	/* with its empty line */
 	enum encoding encoding; /* which the body still needs */

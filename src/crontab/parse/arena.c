@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
+
 /* One for each allocation, so that the sanitizers see its bounds. */
 struct arena_block {
 	struct arena_block *previous;
@@ -14,12 +16,8 @@ struct arena_block {
 void *
 arena_allocate(struct arena *a, size_t size)
 {
-	struct arena_block *block = calloc(1, sizeof(*block) + size);
+	struct arena_block *block = memory_zeroed(1, sizeof(*block) + size);
 
-	if (block == NULL) {
-		a->failed = true;
-		return NULL;
-	}
 	block->previous = a->last;
 	a->last = block;
 	return block->data;
@@ -28,14 +26,11 @@ arena_allocate(struct arena *a, size_t size)
 char *
 arena_copy(struct arena *a, const char *string)
 {
-	size_t size;
-	char *copy;
+	if (string == nullptr)
+		return nullptr;
+	size_t size = strlen(string) + 1;
 
-	if (string == NULL)
-		return NULL;
-	size = strlen(string) + 1;
-	copy = arena_allocate(a, size);
-	return copy != NULL ? memcpy(copy, string, size) : NULL;
+	return memcpy(arena_allocate(a, size), string, size);
 }
 
 void

@@ -7,12 +7,11 @@
 
 struct arena {
 	struct arena_block *last;
-	bool failed; /* an allocation has returned NULL */
 };
 
-/* Zeroed memory, aligned for integers and pointers; or NULL. */
+/* Zeroed memory, aligned for integers and pointers. */
 void *arena_allocate(struct arena *a, size_t size);
-/* NULL if STRING is NULL, or if there is no memory. */
+/* NULL if STRING is NULL. */
 char *arena_copy(struct arena *a, const char *string);
 void arena_free(struct arena *a);
 

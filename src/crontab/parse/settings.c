@@ -4,7 +4,7 @@
 #include <search.h>
 #include <string.h>
 
-#include "base/error/failure.h"
+#include "base/error/memory.h"
 #include "base/text/text.h"
 #include "crontab/parse/arena.h"
 #include "crontab/parse/policy.h"
@@ -60,7 +60,7 @@ copy_with(struct arena *a, const struct lock_request *lock)
 {
 	const char **with = arena_allocate(a, lock->with_count * sizeof(*with));
 
-	for (size_t i = 0; with != NULL && i < lock->with_count; i++)
+	for (size_t i = 0; i < lock->with_count; i++)
 		with[i] = arena_copy(a, lock->with[i]);
 	return with;
 }
@@ -73,8 +73,6 @@ resolve(struct arena *a, const struct options *o)
 	struct job_spec spec = options_job_of_crontab(o);
 	struct text text = { 0 };
 
-	if (s == NULL)
-		return NULL;
 	spec.lock.name = NULL;
 	spec.lock.with = copy_with(a, &spec.lock);
 	spec.reason = arena_copy(a, spec.reason);
@@ -85,7 +83,6 @@ resolve(struct arena *a, const struct options *o)
 		.terms = terms_of(&spec),
 		.overlaps = spec.lock.limit != 1,
 		.text = arena_copy(a, text.data) };
-	a->failed |= text.failed;
 	text_free(&text);
 	return s;
 }
@@ -106,8 +103,6 @@ drop_with(struct settings_pool *pool, const struct settings *s, size_t index)
 	struct settings *own = arena_allocate(pool->arena, sizeof(*own));
 	const char **with = copy_with(pool->arena, &s->spec.lock);
 
-	if (pool->arena->failed)
-		return NULL;
 	*own = *s;
 	with[index] = with[--own->spec.lock.with_count];
 	own->spec.lock.with = with;
@@ -127,7 +122,7 @@ compare_entries(const void *a, const void *b)
 	return strcmp(one->key, other->key);
 }
 
-/* The value of KEY, which is zeroed if it is new.  NULL: out of memory. */
+/* The value of KEY, which is zeroed if it is new. */
 static struct settings_comment *
 look_up(struct arena *a, void **tree, const char *key)
 {
@@ -138,11 +133,8 @@ look_up(struct arena *a, void **tree, const char *key)
 	if (slot != NULL)
 		return &(*slot)->value;
 	entry = arena_allocate(a, sizeof(*entry));
-	if (entry == NULL)
-		return NULL;
 	entry->key = arena_copy(a, key);
-	if (entry->key == NULL || tsearch(entry, tree, compare_entries) == NULL)
-		return NULL;
+	(void)memory_need(tsearch(entry, tree, compare_entries));
 	return &entry->value;
 }
 
@@ -150,16 +142,13 @@ look_up(struct arena *a, void **tree, const char *key)
 static const struct settings *
 intern(struct settings_pool *pool, const struct options *o)
 {
-	struct settings_comment *known = NULL;
 	struct text key = { 0 };
 
 	options_comment_key(&key, o);
-	if (!key.failed)
-		known =
-		    look_up(pool->arena, &pool->by_options, text_string(&key));
+	struct settings_comment *known =
+	    look_up(pool->arena, &pool->by_options, text_string(&key));
+
 	text_free(&key);
-	if (known == NULL)
-		return NULL;
 	if (known->settings == NULL)
 		known->settings = resolve(pool->arena, o);
 	return known->settings;
@@ -171,7 +160,7 @@ settings_of_comment(
 {
 	struct settings_comment *c = look_up(pool->arena, &pool->by_text, text);
 
-	if (c != NULL && c->settings == NULL) {
+	if (c->settings == NULL) {
 		struct options *o = options_of_comment(pool->all, text, f);
 		const struct options_operands *operands;
 
@@ -184,10 +173,7 @@ settings_of_comment(
 		c->settings = intern(pool, o);
 		options_free(o);
 	}
-	if (c != NULL && c->settings != NULL && !pool->arena->failed)
-		return c;
-	failure_set(f, STATUS_OS, "out of memory");
-	return NULL;
+	return c;
 }
 
 struct settings_pool *
@@ -196,10 +182,6 @@ settings_open(const struct options *all, struct arena *a, struct failure *f)
 	struct settings_pool *pool = arena_allocate(a, sizeof(*pool));
 	const struct settings_comment *empty;
 
-	if (pool == NULL) {
-		failure_set(f, STATUS_OS, "out of memory");
-		return NULL;
-	}
 	pool->all = all;
 	pool->arena = a;
 	empty = settings_of_comment(pool, "", f);

@@ -43,7 +43,7 @@ const struct settings_comment *settings_of_comment(
     struct settings_pool *pool, const char *text, struct failure *f);
 /*
  * The final settings of the job NAME, whose lines have S.  NAME and PLAIN are
- * as in struct crontab_job.  NULL: out of memory.
+ * as in struct crontab_job.
  */
 const struct settings *settings_of_job(struct settings_pool *pool,
     const struct settings *s, const char *name, bool plain);

@@ -61,8 +61,7 @@ times_repair(char *times)
 		if (*p == ' ')
 			text_put(&out, " ");
 	}
-	valid = !out.failed &&
-		schedule_parse(&s, span_of(text_string(&out)), NULL) == 0;
+	valid = schedule_parse(&s, span_of(text_string(&out)), NULL) == 0;
 	if (valid)
 		memcpy(times, text_string(&out), out.len + 1);
 	text_free(&out);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "crontab/parse/name.h"
 
 struct variable {
@@ -34,15 +35,13 @@ add_hash(struct variables *v, const char *entry, uint64_t change)
 		v->mail_hash += change;
 }
 
-int
+void
 variables_set(struct variables *v, struct span name, struct span value)
 {
 	size_t size = name.len + value.len + sizeof("=");
-	struct variable *added = malloc(sizeof(*added) + size), *old;
+	struct variable *added = memory_zeroed(1, sizeof(*added) + size), *old;
 	char **slot;
 
-	if (added == NULL)
-		return -1;
 	added->previous = v->last;
 	added->number = v->last != NULL ? v->last->number + 1 : 1;
 	added->replaced_by = SIZE_MAX;
@@ -50,16 +49,13 @@ variables_set(struct variables *v, struct span name, struct span value)
 	    added->entry, size, "%.*s=%.*s", SPAN_ARGS(name), SPAN_ARGS(value));
 	v->last = added;
 	add_hash(v, added->entry, name_hash(added->entry));
-	slot = tsearch(added->entry, &v->index, compare_names);
-	if (slot == NULL)
-		return -1;
+	slot = memory_need(tsearch(added->entry, &v->index, compare_names));
 	if (*slot != added->entry) {
 		old = (void *)(*slot - offsetof(struct variable, entry));
 		old->replaced_by = added->number;
 		add_hash(v, old->entry, -name_hash(old->entry));
 		*slot = added->entry;
 	}
-	return 0;
 }
 
 const char *
@@ -81,11 +77,11 @@ variables_find(const struct variable *last, const char *name)
 char **
 variables_list(struct variable *last)
 {
-	char **list = calloc(last->number + 1, sizeof(*list)), **next = list;
+	size_t count = last != nullptr ? last->number : 0;
+	char **list = memory_zeroed(count + 1, sizeof(*list)), **next = list;
 
-	for (struct variable *v = last; list != NULL && v != NULL;
-	    v = v->previous)
-		if (v->replaced_by > last->number)
+	for (struct variable *v = last; v != NULL; v = v->previous)
+		if (v->replaced_by > count)
 			*next++ = v->entry;
 	return list;
 }

@@ -22,13 +22,12 @@ struct variables {
 	void *index;	    /* of those in effect, for tsearch(3) */
 };
 
-/* Returns 0, or -1 if there is no memory. */
-int variables_set(struct variables *v, struct span name, struct span value);
+void variables_set(struct variables *v, struct span name, struct span value);
 /* The value in effect, which lasts until variables_free(); or NULL. */
 const char *variables_get(const struct variables *v, const char *name);
 /* The value in effect after LAST, or NULL. */
 const char *variables_find(const struct variable *last, const char *name);
-/* The entries in effect after LAST, for free().  NULL: out of memory. */
+/* The entries in effect after LAST, which may be NULL; for free(). */
 char **variables_list(struct variable *last);
 void variables_free(struct variables *v);
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/error/memory.h"
 #include "crontab/plan/host.h"
 #include "redis/session/session.h"
 
@@ -29,15 +30,7 @@ client_begin(struct client *client, const struct crontab *c, int64_t minute)
 	client->failure.status = STATUS_OK;
 }
 
-bool
-client_lacks_memory(struct client *client)
-{
-	failure_set(&client->failure, STATUS_OS, "out of memory");
-	client->failed = true;
-	return false;
-}
-
-static bool
+static void
 open_server(struct client *client)
 {
 	const struct job_spec *defaults = &client->call->defaults;
@@ -45,7 +38,7 @@ open_server(struct client *client)
 	    connection_settings(&defaults->server, defaults->lock.terms.io);
 
 	if (client->server.session != NULL)
-		return true;
+		return;
 	snprintf(client->pattern, sizeof(client->pattern), "%s/*",
 	    client->call->name);
 	settings.name = client->pattern;
@@ -57,10 +50,8 @@ open_server(struct client *client)
 	    deadline_now() - client->began + HEARTBEAT_MS * DEADLINE_MS;
 	client->server =
 	    (struct operator){ .backend = defaults->server.backend };
-	if (operator_open(&client->server, &settings, NULL) == -1)
-		return client_lacks_memory(client);
+	(void)operator_open(&client->server, &settings, NULL);
 	operator_interrupt(&client->server, client->interrupt_fd);
-	return true;
 }
 
 static bool
@@ -87,8 +78,7 @@ client_notify(struct client *client, struct roster_request q)
 	enum result result;
 	int64_t usual;
 
-	if (!open_server(client))
-		return false;
+	open_server(client);
 	usual = client->server.connect_ns;
 	client->server.connect_ns = deadline_min(usual, NOTIFY_PATIENCE);
 	result = send_request(client, q, &ignored);
@@ -151,8 +141,8 @@ client_ask(struct client *client, struct roster_request q)
 {
 	struct failure f;
 
-	if (!open_server(client) ||
-	    !record(client, send_request(client, q, &f), &f))
+	open_server(client);
+	if (!record(client, send_request(client, q, &f), &f))
 		return false;
 	client_heartbeat(client);
 	return true;
@@ -188,7 +178,8 @@ client_enlist(struct client *client, struct roster_job *jobs, size_t count)
 
 	if (count == 0)
 		return true;
-	return open_server(client) && may_answer(client) &&
+	open_server(client);
+	return may_answer(client) &&
 	       record(
 		   client, operator_enlist(&client->server, &requests, &f), &f);
 }
@@ -197,11 +188,9 @@ bool
 client_select(struct client *client, enum roster_action action,
     const struct strings *names, struct text *out)
 {
-	struct roster_job *jobs = calloc(names->count + 1, sizeof(*jobs));
+	struct roster_job *jobs = memory_zeroed(names->count, sizeof(*jobs));
 	bool answered;
 
-	if (jobs == NULL)
-		return client_lacks_memory(client);
 	for (size_t i = 0; i < names->count; i++)
 		jobs[i] = (struct roster_job){ .name = names->all[i],
 			.action = action };
@@ -210,7 +199,7 @@ client_select(struct client *client, enum roster_action action,
 		if (jobs[i].state != ROSTER_DONE)
 			text_format(out, "%s\n", jobs[i].name);
 	free(jobs);
-	return out->failed ? client_lacks_memory(client) : answered;
+	return answered;
 }
 
 void

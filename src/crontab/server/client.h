@@ -52,8 +52,6 @@ struct client client_clone(const struct client *client);
 void client_enable_heartbeat(struct client *client, bool enabled);
 /* Call this after any progress other than a request. */
 void client_heartbeat(struct client *client);
-/* Record the lack of memory as the failure of the pass.  Returns false. */
-bool client_lacks_memory(struct client *client);
 /* The next request connects again. */
 void client_disconnect(struct client *client);
 void client_free(struct client *client);

@@ -70,8 +70,7 @@ publish_sources(struct client *client, const struct planner *p)
 		return;
 	q.hash = publish_format(&text, client->call, &client->self, p->file);
 	q.text = text.data;
-	if (!text.failed &&
-	    (!is_active || q.hash != client->roster.sources_hash))
+	if (!is_active || q.hash != client->roster.sources_hash)
 		(void)client_notify(client, q);
 	text_free(&text);
 }

@@ -86,8 +86,7 @@ fill(struct requests *batch, const char *prefix, struct roster_jobs *jobs)
 			add_request(batch, prefix, jobs, job);
 	}
 	word = batch->words.data;
-	for (size_t i = 0; !batch->words.failed && i < WORDS * batch->count;
-	    i++) {
+	for (size_t i = 0; i < WORDS * batch->count; i++) {
 		batch->argv[i] = word;
 		word += strlen(word) + 1;
 	}
@@ -206,9 +205,7 @@ send_pending(struct operator *a, struct roster_jobs *jobs, struct failure *f)
 			a->deadline = deadline_now() + a->io_ns;
 		/* A job whose slot moves must not block those behind it. */
 		jobs->next = (size_t)(batch.jobs[0] - jobs->all) + 1;
-		result = batch.words.failed
-			     ? lock_fail(f, STATUS_OS, "out of memory")
-			     : send_first(&batch, f);
+		result = send_first(&batch, f);
 		if (result == RESULT_OK)
 			result = send_here(&batch, 1, batch.count - 1, f);
 		if (result != RESULT_OK)

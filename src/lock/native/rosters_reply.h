@@ -7,8 +7,8 @@
 
 struct reply;
 
-/* A damaged line is left out.  Returns 0, or -1 if there is no memory. */
-int rosters_reply_parse(struct roster *roster, enum roster_operation operation,
+/* A damaged line is left out. */
+void rosters_reply_parse(struct roster *roster, enum roster_operation operation,
     const struct reply *r);
 
 #endif

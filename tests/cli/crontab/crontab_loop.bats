@@ -165,6 +165,34 @@ stop() {
 	done
 }
 
+# The jobs of this file take several megabytes.
+large_crontab() { seq -f '0 0 1 1 * echo %g' 10000 >"$FILE"; }
+
+@test "a pass without memory prints one line, and exits with 71" {
+	needs_data_limit
+	large_crontab
+	run -71 prlimit --data=$((5 << 20)) "$NETFLOCK" --crontab "$FILE" shop
+	assert_output 'netflock: out of memory'
+}
+
+@test "a loop without memory exits with 71, and its job is gone before the lock passes on" {
+	local waiter
+	needs_data_limit
+	crontab "$(entry job '15 3 * * *' '' 'echo $$ >pid; exec sleep 600')"
+	loop --ttl 1h
+	wait_for_line pid .
+	"$NETFLOCK" -w "$PATIENCE" shop/job -- test ! -e "/proc/$(<pid)" 3>&- &
+	waiter=$!
+	wait_for_waiters 1 shop/job
+	prlimit --pid "$PID" --data=1
+	large_crontab
+	tick 03:16
+	finish
+	assert_status 71
+	assert_equal "$(grep -cx 'netflock: out of memory' "$ERR")" 1
+	wait "$waiter"
+}
+
 @test "a pass from cron may come two seconds before its minute" {
 	crontab "$(entry job '15 3 * * *')"
 	host_at '2026-03-02 03:14:58'

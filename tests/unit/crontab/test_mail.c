@@ -52,8 +52,7 @@ tear_down(void **state)
 static void
 set(const char *name, const char *value)
 {
-	assert_int_equal(
-	    variables_set(&variables, span_of(name), span_of(value)), 0);
+	variables_set(&variables, span_of(name), span_of(value));
 }
 
 static int
@@ -238,12 +237,14 @@ TEST(sendmail_gets_the_environment_of_the_job_without_the_password)
 	setenv("A", "caller", 1);
 	setenv("REDISCLI_AUTH", "secret", 1);
 	assert_int_equal(prepare("work"), 0);
-	assert_string_equal(join(mail.envp), "[MAILTO_OTHER=nobody][A=caller]");
+	assert_string_equal(join((const char *const *)mail.envp),
+	    "[MAILTO_OTHER=nobody][A=caller]");
 	assert_null(strstr(mail.head.data, "MAILTO"));
 	set("A", "old");
 	set("A", "job");
 	assert_int_equal(prepare("work"), 0);
-	assert_string_equal(join(mail.envp), "[A=job][MAILTO_OTHER=nobody]");
+	assert_string_equal(join((const char *const *)mail.envp),
+	    "[A=job][MAILTO_OTHER=nobody]");
 }
 
 TEST(the_path_of_the_caller_comes_before_that_of_the_job)

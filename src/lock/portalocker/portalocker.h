@@ -2,14 +2,15 @@
 /*
  * What the files of portalocker's kind of lock share, and nobody else sees:
  *
- *     portalocker.c           operations, one after another
- *     portalocker_getting.c   getting it, step by step
- *     portalocker_failover.c  following a new master
- *     portalocker_seats.c     our subscriptions, and what comes on them
- *     portalocker_operator.c  looking at locks, and taking them away
- *     portalocker_clients.c   their connections in CLIENT LIST
- *     portalocker_decide.c    what the answers of others mean for us
- *     portalocker_text.c      pings and answers as text
+ *     portalocker.c               the operations
+ *     portalocker_acquire.c       acquiring the lock
+ *     portalocker_failover.c      following a new master
+ *     portalocker_peers.c         pinging other subscribers, and answering them
+ *     portalocker_subscription.c  the state of our subscriptions, and their end
+ *     portalocker_operator.c      looking at locks, and taking them away
+ *     portalocker_clients.c       their connections in CLIENT LIST
+ *     portalocker_decide.c        what the answers of others mean for us
+ *     portalocker_text.c          pings and answers as text
  *
  * Each calls those below it only.
  *
@@ -128,99 +129,128 @@ enum portalocker_advice portalocker_decide(
 /* ------------------------------------------------------------------ */
 /* The lock */
 
-struct portalocker {
-	struct lock lock;
-	struct session *requests;
-	/* The lock; both if it is exclusive (rules.md: two subscriptions). */
-	struct session *seats[2];
-	int taken; /* of the seats */
-	unsigned server_id; /* where they are: session_server_id() */
-	/* Only the seats subscribe to it (rules.md: a private channel). */
-	char private_channel[PORTALOCKER_CHANNEL];
-	bool absent; /* the server of the last ping did not have the seats */
-	/* The subscriptions on the previous master, until they end. */
-	struct session *former[2];
-	int64_t renewed_at; /* when the last ping that came back was sent */
-	bool moving; /* held, but not yet verified on the new master */
-	struct session *answers;
-	bool freed;			/* PORTALOCKER_FREE has come there */
-	char told[PORTALOCKER_CHANNEL]; /* who gets an answer just now */
-	/* Who shall be told that it is free, if nobody waits who cannot be. */
-	char waiter[PORTALOCKER_CHANNEL];
-	int waiter_number; /* its last ping's: the highest has waited longest */
-	bool unfair;
-	bool revoked, returned; /* by an operator; by its script */
-	char by[256]; /* whose reset it was */
-	enum portalocker_mode mode;
-	bool held;
-	bool copied;   /* the seats are another process's as well */
-	int64_t since; /* when the mode began */
-	/* The operation under way: */
-	struct lock_call call;
-	struct session *asked; /* a request is under way there */
-	bool answering;	       /* and it is an answer of ours, or "free" */
-	bool entering, leaving;
-	bool proven;	   /* RELEASE: it was ours to the end */
-	int64_t ask_again; /* of who waits */
-	int64_t wake_at;   /* when to go on if nothing comes */
-	int64_t decide_by; /* of TRY and QUEUE */
-	/* The last ping: */
-	bool looking;
-	int64_t sent, counted; /* when it was, and answered by the server */
-	struct portalocker_ping ping;
-	int heard; /* a bit for each of our seats that got it */
-	struct portalocker_round round;
-	struct text ping_text, answer_text;
-	const char *words[6];
+/* An operation that fails leaves the state for the next one to go on from. */
+enum portalocker_state {
+	PORTALOCKER_CONTENDING,	 /* with all subscriptions, or with none */
+	PORTALOCKER_SUBSCRIBING, /* some are still missing */
+	/* From here on, the lock is held. */
+	PORTALOCKER_HOLDING,
+	PORTALOCKER_MOVING,   /* it subscribes on a new master */
+	PORTALOCKER_VERIFYING /* it has yet to rule out a rival there */
 };
 
-/* portalocker_seats.c: these begin a request, or take what has come. ---- */
+struct portalocker {
+	struct lock lock;
+	enum portalocker_state state;
+	enum portalocker_mode mode;
+	int64_t since;	    /* when the mode began */
+	int64_t renewed_at; /* when the last ping that came back was sent */
+	int64_t ask_again;  /* of a waiter */
+	struct session *requests;
+	struct session *answers; /* subscribed to ping.response */
+	/* The lock; both if it is exclusive (rules.md: two subscriptions). */
+	struct session *subscriptions[2];
+	int subscribed;	    /* how many of them are in use */
+	unsigned server_id; /* where they are: session_server_id() */
+	bool absent; /* the server of the last ping did not have them */
+	bool copied; /* they are another process's as well */
+	/* Only they subscribe to it (rules.md: a private channel). */
+	char private_channel[PORTALOCKER_CHANNEL];
+	/* The subscriptions on the previous master, until they end. */
+	struct session *former[2];
+	/* From the pings of peers: */
+	struct portalocker_ping next; /* the highest number has waited longest */
+	bool peer_polls; /* it would always lose to a notified waiter */
+	bool revoked, released; /* by an operator; by its script */
+	char by[256];		/* whose reset it was */
+	/* The operation under way: */
+	struct lock_call call;
+	struct lock_outcome *out;
+	int64_t decide_by; /* of TRY and QUEUE */
+	/* Our last ping: */
+	struct portalocker_ping ping;
+	struct text ping_text;
+	int64_t sent, counted; /* when it was, and answered by the server */
+	int echoes; /* a bit for each of our subscriptions that received it */
+	struct portalocker_round round;
+	bool freed; /* PORTALOCKER_FREE has arrived since */
+};
 
-/* Subscribe to the lock's channel once more.  False: the mode needs no more. */
-bool portalocker_sit_down(struct portalocker *p);
-/* Subscribe to a channel for answers; the ping must then be repeated. */
-enum result portalocker_await_answers(struct portalocker *p, struct failure *f);
-/* Count the subscribers, and send them a ping.  Returns PENDING. */
-enum result portalocker_look(struct portalocker *p);
 /*
- * Whether another process has perhaps read from our seats over TLS: then we
- * cannot.  But we see whether their connections go on.
+ * The functions below that return a result block, until call.deadline or a
+ * signal (INTERRUPTED).  They report a failure in OUT.
  */
-bool portalocker_is_deaf(const struct portalocker *p);
-/* Whether that ping has got to all our seats. */
-bool portalocker_is_alive(const struct portalocker *p);
+
+/* portalocker_subscription.c ------------------------------------------ */
+
+/* Whether there are as many subscriptions as the mode needs. */
+bool portalocker_subscription_is_complete(const struct portalocker *p);
+/* Whether they are on a server that is not the master any more. */
+bool portalocker_subscription_is_stranded(const struct portalocker *p);
 /*
- * Take what has come.  PENDING: an answer is being sent.  OK: there is no more.
- * BROKEN: a seat is lost.
+ * Whether another process has perhaps read from them over TLS: then we cannot.
+ * But we see whether their connections go on.
  */
-enum result portalocker_hear(struct portalocker *p, struct failure *f);
-/* Tell one of those who wait that the lock is free. */
-void portalocker_tell(struct portalocker *p);
-/* Give up the seats: PENDING until the server has let go of them, then OK. */
-enum result portalocker_leave(struct portalocker *p);
+bool portalocker_subscription_is_unreadable(const struct portalocker *p);
+/* Fill FDS with them, at most 2, and return how many.  Lowers *WAKE_AT. */
+int portalocker_subscription_watch(
+    const struct portalocker *p, struct pollfd *fds, int64_t *wake_at);
+/* Close them in this process only. */
+void portalocker_subscription_close(struct portalocker *p);
+/* End them for all our processes, and wait until the server has noticed. */
+enum result portalocker_subscription_end(struct portalocker *p);
+/* End those on the previous master, or all, without waiting. */
+void portalocker_subscription_drop_former(struct portalocker *p);
+void portalocker_subscription_drop(struct portalocker *p);
+
+/* portalocker_peers.c ------------------------------------------------- */
+
+/*
+ * Answer the pings that have arrived, and count the answers.  RENEW and LISTEN
+ * also obey orders.  LOST, or BROKEN if it was not held: a subscription has
+ * ended.  PENDING: they are stranded, so the caller must begin again.
+ *
+ * The next four functions call it after each request and each sleep, and pass
+ * its result on.  During a request, pings wait in their connections.
+ */
+enum result portalocker_peers_serve(struct portalocker *p);
+/* Add one subscription to the lock's channel. */
+enum result portalocker_peers_join(struct portalocker *p);
+/* Count the subscribers, and send them a ping.  This begins a new round. */
+enum result portalocker_peers_ping(struct portalocker *p);
+/* Until when to wait, given what has arrived so far; 0: no longer. */
+typedef int64_t portalocker_until(const struct portalocker *p);
+/* Wait for what the last ping brings. */
+enum result portalocker_peers_await(
+    struct portalocker *p, portalocker_until *until);
+/* Ping and wait.  If there are peers, first subscribe to their answers. */
+enum result portalocker_peers_survey(
+    struct portalocker *p, portalocker_until *until);
+/* Whether the last ping has come back through all our subscriptions. */
+bool portalocker_peers_has_echo(const struct portalocker *p);
+/* End all subscriptions, and notify the next waiter unless a peer polls. */
+enum result portalocker_peers_hand_over(struct portalocker *p);
+/* Report that the subscriptions have ended.  Returns LOST. */
+enum result portalocker_peers_lost(struct portalocker *p);
 
 /* portalocker_failover.c (rules.md: subscriptions follow the master) --- */
 
 /* How often a holder behind Sentinels renews, at least. */
 #define PORTALOCKER_RENEW (1000 * DEADLINE_MS)
 
-/* Whether our subscriptions are on a server that is not the master any more. */
-bool portalocker_is_stranded(const struct portalocker *p);
 /* A count of subscribers from before this instant may have missed a holder. */
-int64_t portalocker_settled_at(const struct portalocker *p);
-/* Begin to move a stranded holder's subscriptions to the new master. */
-void portalocker_begin_move(struct portalocker *p);
-/* The next step of that: PENDING, OK when it is done, LOST, or a failure. */
-enum result portalocker_move(struct portalocker *p, struct lock_outcome *out);
-/* End these subscriptions, for all of our processes. */
-void portalocker_drop(struct session *subscriptions[2]);
-/* End all subscriptions likewise, without waiting for the server. */
-void portalocker_drop_all(struct portalocker *p);
+int64_t portalocker_failover_settled_at(const struct portalocker *p);
+/*
+ * Move a stranded holder's subscriptions to the new master, or finish that, and
+ * ping there.  Returns as portalocker_peers_serve(); LOST also if it is too late,
+ * or finds a rival.
+ */
+enum result portalocker_failover_follow(struct portalocker *p);
 
-/* portalocker_getting.c ----------------------------------------------- */
+/* portalocker_acquire.c ----------------------------------------------- */
 
-/* The next step of TRY and QUEUE. */
-enum result portalocker_get(struct portalocker *p, struct lock_outcome *out);
+/* TRY or QUEUE, with their results (backend.h). */
+enum result portalocker_acquire(struct portalocker *p);
 
 /* ------------------------------------------------------------------ */
 

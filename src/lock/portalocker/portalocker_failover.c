@@ -21,54 +21,28 @@
 /* How long other subscribers may take to answer.  Python polls every 100 ms. */
 #define ANSWER_TIME (500 * DEADLINE_MS)
 
-bool
-portalocker_is_stranded(const struct portalocker *p)
-{
-	return p->taken > 0 &&
-	       (p->absent || p->server_id != session_server_id(p->requests));
-}
-
 int64_t
-portalocker_settled_at(const struct portalocker *p)
+portalocker_failover_settled_at(const struct portalocker *p)
 {
 	int64_t promoted_at = session_promoted_at(p->requests);
 
 	return promoted_at > 0 ? promoted_at + HOLD_OFF : 0;
 }
 
-void
-portalocker_drop(struct session *subscriptions[2])
-{
-	for (int i = 0; i < 2; i++) {
-		if (session_is_open(subscriptions[i]))
-			session_hang_up(subscriptions[i]);
-		session_close(subscriptions[i]);
-	}
-}
-
-void
-portalocker_drop_all(struct portalocker *p)
-{
-	portalocker_drop(p->former);
-	portalocker_drop(p->seats);
-	p->taken = 0;
-	p->held = p->moving = p->entering = p->looking = false;
-}
-
 /* The old subscriptions stay, to exclude clients that still use that server. */
-void
-portalocker_begin_move(struct portalocker *p)
+static void
+begin_move(struct portalocker *p)
 {
-	portalocker_drop(p->former);
+	portalocker_subscription_drop_former(p);
 	for (int i = 0; i < 2; i++) {
 		struct session *unused = p->former[i];
 
-		p->former[i] = p->seats[i];
-		p->seats[i] = unused;
+		p->former[i] = p->subscriptions[i];
+		p->subscriptions[i] = unused;
 	}
-	p->taken = 0;
-	p->moving = p->entering = true;
-	p->looking = p->copied = false;
+	p->subscribed = 0;
+	p->state = PORTALOCKER_MOVING;
+	p->copied = false;
 }
 
 static bool
@@ -82,44 +56,54 @@ is_in_time(const struct portalocker *p)
 }
 
 static enum result
-give_up(struct portalocker *p, struct lock_outcome *out, const char *why)
+give_up(struct portalocker *p, const char *why)
 {
-	portalocker_drop_all(p);
-	out->loss = LOCK_LOSS_GONE;
-	failure_set(&out->failure, STATUS_LOST, "%s", why);
-	return RESULT_LOST;
+	portalocker_subscription_drop(p);
+	p->out->loss = LOCK_LOSS_GONE;
+	return failure_as(
+	    RESULT_LOST, &p->out->failure, STATUS_LOST, "%s", why);
 }
 
-/* Python programs do not hold off: one of them may have the lock already. */
-static enum result
-verify(struct portalocker *p, struct lock_outcome *out)
+static bool
+has_rival(const struct portalocker *p)
 {
-	const struct portalocker_round *round = &p->round;
+	return p->round.holders > 0 ||
+	       (p->round.readers > 0 && p->mode != PORTALOCKER_SHARED);
+}
 
-	if (!p->looking)
-		return portalocker_look(p);
-	if (round->others > 0 && !session_is_open(p->answers))
-		return portalocker_await_answers(p, &out->failure);
-	if (round->holders > 0 ||
-	    (round->readers > 0 && p->mode != PORTALOCKER_SHARED))
-		return give_up(p, out, "another client holds it now");
-	p->wake_at = deadline_min(p->counted + ANSWER_TIME, p->call.deadline);
-	if (round->answers < round->others && deadline_now() < p->wake_at)
-		return RESULT_PENDING;
-	session_close(p->answers);
-	p->moving = false;
-	return RESULT_OK;
+static int64_t
+until_verified(const struct portalocker *p)
+{
+	if (has_rival(p) || p->round.answers >= p->round.others)
+		return 0;
+	return deadline_min(p->counted + ANSWER_TIME, p->call.deadline);
 }
 
 enum result
-portalocker_move(struct portalocker *p, struct lock_outcome *out)
+portalocker_failover_follow(struct portalocker *p)
 {
-	if (p->entering && !is_in_time(p))
-		return give_up(p, out,
-		    "the master changed, and the subscription could not follow "
-		    "in time");
-	if (portalocker_sit_down(p))
-		return RESULT_PENDING;
-	p->entering = false;
-	return verify(p, out);
+	enum result result = RESULT_OK;
+
+	if (portalocker_subscription_is_stranded(p))
+		begin_move(p);
+	while (result == RESULT_OK && p->state == PORTALOCKER_MOVING) {
+		if (!is_in_time(p))
+			return give_up(p,
+			    "the master changed, and the subscription could "
+			    "not follow in time");
+		if (portalocker_subscription_is_complete(p))
+			p->state = PORTALOCKER_VERIFYING;
+		else
+			result = portalocker_peers_join(p);
+	}
+	/* Python programs do not hold off: one may have the lock already. */
+	if (result == RESULT_OK)
+		result = portalocker_peers_survey(p, until_verified);
+	if (result != RESULT_OK)
+		return result;
+	if (has_rival(p))
+		return give_up(p, "another client holds it now");
+	session_close(p->answers);
+	p->state = PORTALOCKER_HOLDING;
+	return RESULT_OK;
 }

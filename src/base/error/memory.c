@@ -8,6 +8,14 @@
 
 #include "base/error/status.h"
 
+static void (*_Atomic prepare_exit)(void);
+
+void
+memory_before_exit(void (*prepare)(void))
+{
+	prepare_exit = prepare;
+}
+
 /* Neither message.c, which allocates, nor exit(3): other threads still run. */
 void *
 memory_need(void *pointer)
@@ -16,6 +24,8 @@ memory_need(void *pointer)
 
 	if (pointer != nullptr)
 		return pointer;
+	if (prepare_exit != nullptr)
+		prepare_exit();
 	(void)!write(STDERR_FILENO, line, sizeof(line) - 1);
 	_exit(STATUS_OS);
 }

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Heap allocation that cannot fail.  Without memory, the process prints one
- * line and exits with STATUS_OS.  Under a lock that is as safe as a SIGKILL
- * (design.md: mutual supervision).  Every result is for free(3).
+ * line and exits with STATUS_OS.  Every result is for free(3).
  *
  * ENOMEM from the kernel, as from fork(2) or mmap(2), is an ordinary error.
  */
@@ -21,5 +20,11 @@
     void *array, size_t count, size_t size);
 [[nodiscard, gnu::returns_nonnull, gnu::format(printf, 1, 2)]] char *
 memory_format(const char *format, ...);
+
+/*
+ * From now on, the thread that finds no memory calls PREPARE before the exit.
+ * A child inherits that.  PREPARE must not allocate.
+ */
+void memory_before_exit(void (*prepare)(void));
 
 #endif

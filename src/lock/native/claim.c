@@ -160,7 +160,7 @@ parse_origin(struct definition *d, struct span line)
 {
 	struct span host, time, attempts;
 
-	d->host = (struct span){ line.at, line.len };
+	d->host = line;
 	d->since = -1;
 	d->attempts = 0;
 	host = span_before_last(d->host, ' ', &time);
@@ -168,10 +168,9 @@ parse_origin(struct definition *d, struct span line)
 		return;
 	d->host = host;
 	time = span_until(time, "/", &attempts);
-	d->since = record_time(&(struct span){ time.at, time.len });
+	d->since = record_time(&time);
 	attempts = span_from(attempts, 1);
-	d->attempts =
-	    record_number(&(struct span){ attempts.at, attempts.len });
+	d->attempts = record_number(&attempts);
 }
 
 static bool
@@ -186,8 +185,7 @@ parse_definition(struct definition *d, struct span text)
 	record_take(d->rule, sizeof(d->rule), &line, ' ');
 	record_take(d->zone, sizeof(d->zone), &line, ' ');
 	return d->grace_ms >= 0 &&
-	       schedule_parse(
-		   &d->schedule, (struct span){ line.at, line.len }, NULL) == 0;
+	       schedule_parse(&d->schedule, line, NULL) == 0;
 }
 
 static bool
@@ -278,7 +276,7 @@ take_claim(struct snapshot_claim *c, struct span *left)
 	if (c->due < 0 || c->count < 0 || c->fence < 0 || id.len == 0)
 		return false;
 	(void)record_until(&id, '/');
-	c->was_stopped = span_is((struct span){ id.at, id.len }, "stopped");
+	c->was_stopped = span_is(id, "stopped");
 	c->tolerated_status = record_number(&id);
 	return true;
 }

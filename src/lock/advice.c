@@ -35,7 +35,7 @@ advice_command(char dst[static ADVICE_SIZE], const struct connection *server,
 		text_put(&call, name[0] == '-' ? " --" : "");
 		advice_add_word(&call, name, "NAME");
 	}
-	if (call.len < ADVICE_SIZE && !call.failed)
+	if (call.len < ADVICE_SIZE)
 		snprintf(dst, ADVICE_SIZE, "%s", call.data);
 	else
 		snprintf(dst, ADVICE_SIZE, "netflock %s%s%s", words,

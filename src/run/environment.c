@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/environment.h"
 
-#include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
+#include "base/text/strings.h"
 #include "lock/backend.h"
 #include "run/job.h"
 
@@ -51,16 +50,6 @@ names_us(const char *entry, const struct job *job)
 	    strcmp(strchr(entry, '=') + 1, job->owner.pid) == 0;
 }
 
-static size_t
-count_entries(char *const *entries)
-{
-	size_t count = 0;
-
-	while (entries != NULL && entries[count] != NULL)
-		count++;
-	return count;
-}
-
 /* Whether the job's own variables replace ENTRY. */
 static bool
 is_replaced(const char *entry, const struct job *job)
@@ -73,24 +62,10 @@ is_replaced(const char *entry, const struct job *job)
 	return false;
 }
 
-struct environment {
-	char **entries;
-	size_t count;
-	bool failed;	/* there was no memory for one */
-};
-
-static void __attribute__((format(printf, 2, 3)))
-add(struct environment *e, const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	e->failed |= vasprintf(&e->entries[e->count++], format, args) == -1;
-	va_end(args);
-}
+#define ADD(list, ...) strings_adopt(list, memory_format(__VA_ARGS__))
 
 static void
-add_ours(struct environment *e, const struct job *job)
+add_ours(struct strings *list, const struct job *job)
 {
 	const struct lock *lock = job->lock;
 	unsigned can = lock->backend->can;
@@ -98,22 +73,22 @@ add_ours(struct environment *e, const struct job *job)
 	bool held = job->acquired != 0;
 	char mark[LOCK_MARK];
 
-	add(e, "NETFLOCK_NAME=%s", lock->want.name);
+	ADD(list, "NETFLOCK_NAME=%s", lock->want.name);
 	if (held)
-		add(e, "NETFLOCK_TOKEN=%s", lock->token);
+		ADD(list, "NETFLOCK_TOKEN=%s", lock->token);
 	if (can & LOCK_HAS_FENCE)
-		add(e, "NETFLOCK_FENCE=%lld", (long long)lock->fence);
+		ADD(list, "NETFLOCK_FENCE=%lld", (long long)lock->fence);
 	if ((can & LOCK_HAS_SLOTS) && lock->want.limit != 0)
-		add(e, "NETFLOCK_SLOT=%lld", (long long)lock->slot);
+		ADD(list, "NETFLOCK_SLOT=%lld", (long long)lock->slot);
 	if (!lock->want.endless)
-		add(e, "NETFLOCK_TTL_MS=%lld",
+		ADD(list, "NETFLOCK_TTL_MS=%lld",
 		    (long long)(lock->want.terms.ttl / DEADLINE_MS));
 	if (lock->want.due_ms > 0)
-		add(e, "NETFLOCK_DUE=%lld", (long long)(lock->want.due_ms / 1000));
-	add(e, "NETFLOCK_WAITED_MS=%lld", (long long)job->waited_ms);
-	add(e, "NETFLOCK_HELD=%d", held);
-	add(e, "NETFLOCK_FALLBACK=%d", job->fallback);
-	add(e, "NETFLOCK_CHAIN=%s%s%s", chain,
+		ADD(list, "NETFLOCK_DUE=%lld", (long long)(lock->want.due_ms / 1000));
+	ADD(list, "NETFLOCK_WAITED_MS=%lld", (long long)job->waited_ms);
+	ADD(list, "NETFLOCK_HELD=%d", held);
+	ADD(list, "NETFLOCK_FALLBACK=%d", job->fallback);
+	ADD(list, "NETFLOCK_CHAIN=%s%s%s", chain,
 	    *chain != '\0' ? "," : "", lock_mark(lock, mark));
 }
 
@@ -121,28 +96,22 @@ char **
 environment_make(const struct job *job, int *pid_count)
 {
 	const struct job_program *program = &job->spec->program;
-	struct environment e = { .count = 0 };
-	size_t theirs = count_entries(environ);
-	size_t added = count_entries(program->variables);
+	struct strings list = {}; /* never freed, so it may share strings */
 
-	e.entries = calloc(theirs + added + sizeof(ours) / sizeof(*ours),
-	    sizeof(*e.entries));
-	if (e.entries == NULL)
-		return NULL;
-	for (size_t i = 0; i < theirs; i++)
-		if (names_us(environ[i], job))
-			add(&e, "%.*s%*s", (int)strcspn(environ[i], "=") + 1,
-			    environ[i], COMMAND_PID_SIZE, "");
-	*pid_count = (int)e.count;
-	for (size_t i = 0; i < theirs; i++)
-		if (!is_among(environ[i], ours) && !names_us(environ[i], job) &&
-		    !is_replaced(environ[i], job) &&
-		    !(program->scrub && is_among(environ[i], secrets)) &&
-		    !(*pid_count > 0 && is_among(environ[i], pidfd_ids)))
-			e.entries[e.count++] = environ[i];
-	for (size_t i = 0; i < added; i++)
-		if (!is_among(program->variables[i], ours))
-			e.entries[e.count++] = program->variables[i];
-	add_ours(&e, job);
-	return e.failed ? NULL : e.entries;
+	for (char **entry = environ; *entry != nullptr; entry++)
+		if (names_us(*entry, job))
+			ADD(&list, "%.*s%*s", (int)strcspn(*entry, "=") + 1,
+			    *entry, COMMAND_PID_SIZE, "");
+	*pid_count = (int)list.count;
+	for (char **entry = environ; *entry != nullptr; entry++)
+		if (!is_among(*entry, ours) && !names_us(*entry, job) &&
+		    !is_replaced(*entry, job) &&
+		    !(program->scrub && is_among(*entry, secrets)) &&
+		    !(*pid_count > 0 && is_among(*entry, pidfd_ids)))
+			strings_adopt(&list, *entry);
+	for (char *const *v = program->variables; v != nullptr && *v != nullptr; v++)
+		if (!is_among(*v, ours))
+			strings_adopt(&list, *v);
+	add_ours(&list, job);
+	return list.all;
 }

@@ -12,7 +12,7 @@ struct job;
  * What a service manager has addressed to our pid (LISTEN_PID and its kind) is
  * for the command: these entries stand first, *PID_COUNT of them, and the
  * command puts its own pid behind their "=".
- * NULL: no memory.  It is never freed, since the process execs or exits.
+ * It is never freed, since the process execs or exits.
  */
 char **environment_make(const struct job *job, int *pid_count);
 /* Whether ENTRY, NAME=VALUE, is one of those that are scrubbed. */

@@ -52,8 +52,7 @@ is_redundant(struct outage *state, const struct job *job)
 		return false;
 	text_format(&name, "%s\n%d\n%s\n%s\n%" PRId64, url->endpoint, url->db,
 	    want->prefix, want->name, want->due_ms);
-	if (!name.failed)
-		state->socket = ping_listen(name.data, &index);
+	state->socket = ping_listen(name.data, &index);
 	text_free(&name);
 	return index > 0;
 }

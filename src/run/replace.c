@@ -54,17 +54,14 @@ static const char *
 describe(char *dst, size_t size, const struct snapshot_holder *h)
 {
 	const struct snapshot_owner *o = &h->owner;
-	const struct span *known =
-	    o->command.len > 0 ? &o->command : &h->token;
+	struct span known = o->command.len > 0 ? o->command : h->token;
 
 	if (o->host.len == 0)
-		snprintf(dst, size, "a program (%.*s)", (int)known->len,
-		    known->at);
+		snprintf(dst, size, "a program (%.*s)", SPAN_ARGS(known));
 	else
 		snprintf(dst, size, "%.*s@%.*s pid %.*s (%.*s)",
-		    (int)o->user.len, o->user.at, (int)o->host.len,
-		    o->host.at, (int)o->pid.len, o->pid.at,
-		    (int)o->command.len, o->command.at);
+		    SPAN_ARGS(o->user), SPAN_ARGS(o->host),
+		    SPAN_ARGS(o->pid), SPAN_ARGS(o->command));
 	return dst;
 }
 
@@ -106,7 +103,7 @@ is_claimed(const struct snapshot *in, const struct lock_request *want)
 		/* Of several locks, the first one names the job. */
 		(void)snapshot_name(&in->holders[i].names, &at, &job);
 		if (in->holders[i].due >= want->due_ms &&
-		    span_is((struct span){ job.at, job.len }, want->name))
+		    span_is(job, want->name))
 			return true;
 	}
 	return false;
@@ -132,13 +129,9 @@ find_successor(const struct snapshot *in, const struct lock *lock)
 		    !admit(&room, h->limit))
 			return &h->owner;
 	}
-	for (size_t i = 0; i < in->waiter_count; i++) {
-		struct span token = in->waiters[i].token;
-
-		if (span_is(
-			(struct span){ token.at, token.len }, lock->token))
+	for (size_t i = 0; i < in->waiter_count; i++)
+		if (span_is(in->waiters[i].token, lock->token))
 			behind = i + 1;
-	}
 	for (; behind < in->waiter_count; behind++) {
 		const struct snapshot_waiter *w = &in->waiters[behind];
 
@@ -187,7 +180,7 @@ stop_holders(struct pass *p, const struct snapshot *in, struct failure *f)
 			break;
 		if (!runs(h) || is_program(h))
 			continue;
-		snprintf(id, sizeof(id), "%.*s", (int)h->id.len, h->id.at);
+		snprintf(id, sizeof(id), "%.*s", SPAN_ARGS(h->id));
 		message_note(
 		    in->name, "stopping %s", describe(who, sizeof(who), h));
 		removal.name = in->name;
@@ -210,9 +203,8 @@ take(struct pass *p, const char *name, struct failure *f)
 	newer = find_successor(&in, p->lock);
 	if (newer != NULL) {
 		failure_set(f, STATUS_BUSY, "replaced by %.*s@%.*s pid %.*s",
-		    (int)newer->user.len, newer->user.at,
-		    (int)newer->host.len, newer->host.at,
-		    (int)newer->pid.len, newer->pid.at);
+		    SPAN_ARGS(newer->user), SPAN_ARGS(newer->host),
+		    SPAN_ARGS(newer->pid));
 		result = RESULT_SENT_HOME;
 	} else if (!p->again) {
 		result = spare_others(&in, p->lock->want.limit, f);
@@ -229,7 +221,7 @@ replace_holders(const struct job *job, bool again, struct failure *f)
 	const struct lock_request *want = &job->lock->want;
 	const char *reason = job->spec->reason;
 	struct session_settings settings = job_settings(job);
-	enum result result = RESULT_FAILED;
+	enum result result;
 	struct failure why = { .status = 0 };
 	char by[256];
 	struct pass p = {
@@ -240,10 +232,9 @@ replace_holders(const struct job *job, bool again, struct failure *f)
 		.again = again,
 	};
 
-	if (operator_open(&p.server, &settings, &why) == 0) {
-		operator_interrupt(&p.server, job->signals.fd);
-		result = take(&p, want->name, &why);
-	}
+	operator_open(&p.server, &settings, &why);
+	operator_interrupt(&p.server, job->signals.fd);
+	result = take(&p, want->name, &why);
 	for (size_t i = 0; i < want->with_count && result == RESULT_OK; i++)
 		result = take(&p, want->with[i], &why);
 	operator_close(&p.server);

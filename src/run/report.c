@@ -196,9 +196,7 @@ report_write(const struct report *r, struct failure *f)
 		return 0;
 	put_all(&j, r);
 	text_put(&text, "\n");
-	if (text.failed)
-		result = failure_set(f, STATUS_OS, "out of memory");
-	else if (replace(path, &text) == -1)
+	if (replace(path, &text) == -1)
 		result = failure_set(f, STATUS_OS,
 		    "cannot write the report '%s': %s", path, strerror(errno));
 	text_free(&text);

@@ -96,22 +96,26 @@ char **
 environment_make(const struct job *job, int *pid_count)
 {
 	const struct job_program *program = &job->spec->program;
+	static char *const none[] = { nullptr };
+	char *const *theirs = environ != nullptr ? environ : none;
+	char *const *added =
+	    program->variables != nullptr ? program->variables : none;
 	struct strings list = {}; /* never freed, so it may share strings */
 
-	for (char **entry = environ; *entry != nullptr; entry++)
+	for (char *const *entry = theirs; *entry != nullptr; entry++)
 		if (names_us(*entry, job))
 			ADD(&list, "%.*s%*s", (int)strcspn(*entry, "=") + 1,
 			    *entry, COMMAND_PID_SIZE, "");
 	*pid_count = (int)list.count;
-	for (char **entry = environ; *entry != nullptr; entry++)
+	for (char *const *entry = theirs; *entry != nullptr; entry++)
 		if (!is_among(*entry, ours) && !names_us(*entry, job) &&
 		    !is_replaced(*entry, job) &&
 		    !(program->scrub && is_among(*entry, secrets)) &&
 		    !(*pid_count > 0 && is_among(*entry, pidfd_ids)))
 			strings_adopt(&list, *entry);
-	for (char *const *v = program->variables; v != nullptr && *v != nullptr; v++)
-		if (!is_among(*v, ours))
-			strings_adopt(&list, *v);
+	for (char *const *entry = added; *entry != nullptr; entry++)
+		if (!is_among(*entry, ours))
+			strings_adopt(&list, *entry);
 	add_ours(&list, job);
 	return list.all;
 }

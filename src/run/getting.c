@@ -1,316 +1,26 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/getting.h"
 
-#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/os/ancestry.h"
 #include "base/os/signals.h"
 #include "base/time/duration.h"
 #include "base/time/schedule.h"
 #include "base/message.h"
-#include "lock/advice.h"
 #include "lock/backend.h"
 #include "redis/url/url.h"
 #include "run/job.h"
 #include "run/notify.h"
 #include "run/outage.h"
+#include "run/progress.h"
 #include "run/replace.h"
 #include "run/supervise/handback.h"
 #include "run/workload/scheduling.h"
-
-/* How often we say that we wait, where no line can be kept up to date. */
-#define REPEAT_TIME (60000 * DEADLINE_MS)
-/* The room for describe(), which must not cut a suggested call. */
-#define RIVAL_SIZE (1200 + ADVICE_SIZE)
-
-/* "held by ops@db3 pid 4711 for 3m12s (pg_dump)", and the like. */
-static void
-describe_holder(char *dst, size_t size, const struct lock_holder *r,
-    const struct connection *server)
-{
-	char who[256], held[24], left[24], call[ADVICE_SIZE];
-	int64_t age = (deadline_now() - r->learned) / DEADLINE_MS;
-	const char *what = r->owner.reason[0] != '\0' ? r->owner.reason
-						      : r->owner.command;
-	const char *kept = r->survivors[0] != '\0' ? ", kept for " : "";
-
-	owner_format(who, sizeof(who), &r->owner);
-	duration_format(held, sizeof(held), r->since_ms + age);
-	duration_format(left, sizeof(left),
-	    r->ends_ms > age ? r->ends_ms - age : 0);
-	if (r->state == SNAPSHOT_FORGOTTEN)
-		snprintf(dst, size, "the server forgot who held it: free in %s",
-		    left);
-	/* Some kinds of lock tell no more than that there is one. */
-	else if (!r->known && r->token[0] != '\0' && r->ends_ms < 0)
-		snprintf(dst, size, "held by token %s, which never expires (if "
-		    "its program is gone, use '%s')", r->token,
-		    advice_command(call, server, "reset", r->name));
-	else if (!r->known && r->token[0] != '\0')
-		snprintf(dst, size, "held by token %s, its lease ends in %s",
-		    r->token, left);
-	else if (!r->known)
-		snprintf(dst, size, r->state != SNAPSHOT_FREE
-		    ? "held by an unknown process" : "no holder");
-	else if (r->state == SNAPSHOT_COOLING)
-		snprintf(dst, size, "kept by --min-hold for %s more after %s "
-		    "(%s)", left, who, what);
-	else if (r->state == SNAPSHOT_GRANTED)
-		snprintf(dst, size, "just granted to %s (%s)", who, what);
-	else if (r->state == SNAPSHOT_REVOKED)
-		snprintf(dst, size, "reset, but still held by %s (%s)%s%s; "
-		    "'%s' frees it", who, what, kept, r->survivors,
-		    advice_command(call, server, "reset --now", r->name));
-	else
-		snprintf(dst, size, "held by %s for %s (%s)%s%s", who, held,
-		    what, kept, r->survivors);
-}
-
-/*
- * That, and " and 2 more, 4 ahead"; of another name than the first: "'b' is
- * held by ..."
- */
-static const char *
-describe(char dst[static RIVAL_SIZE], const struct lock_holder *r,
-    const struct job *job)
-{
-	char which[208] = "", more[32] = "", ahead[32] = "";
-	char holder[896 + ADVICE_SIZE];
-
-	if (r->local)
-		return "its file is locked by another process on this host";
-	if (r->data)
-		return MESSAGE_HOLDS_DATA;
-	if (r->name != job->lock->want.name)
-		snprintf(which, sizeof(which), "'%.200s'%s ", r->name,
-		    r->state == SNAPSHOT_FORGOTTEN		? ":"
-		    : r->known || r->state != SNAPSHOT_FREE ? " is"
-							    : " has");
-	describe_holder(holder, sizeof(holder), r, job->server);
-	if (r->known && r->also > 0)
-		snprintf(more, sizeof(more), " and %" PRId64 " more", r->also);
-	if (r->ahead > 0)
-		snprintf(ahead, sizeof(ahead), ", %" PRId64 " ahead", r->ahead);
-	snprintf(dst, RIVAL_SIZE, "%s%s%s%s", which, holder, more, ahead);
-	return dst;
-}
-
-/* What is said while we wait. */
-struct talk {
-	const struct job *job;
-	const struct job_budget *budget;
-	char holder[256]; /* whom we named last ... */
-	int64_t again_at; /* ... and when to do so again */
-	bool answered;	  /* the server has, before a signal interrupted us */
-	bool outage;	  /* we told of an outage that is not over */
-	struct outage wait;
-};
-
-/*
- * Whether somebody looks on.  Cron's mail is only for what ends badly, and
- * flock(1) waits silently.
- */
-static bool
-watched(const struct job *job)
-{
-	return !job->spec->waiting.silent &&
-	    (message_verbose() || isatty(STDERR_FILENO));
-}
-
-/*
- * This goes into cron's mail, too, since the wait may be long.  But if the
- * server must answer soon or not at all, it is enough to say at the end that it
- * did not.
- */
-static void
-say_outage(void *arg, const struct failure *f)
-{
-	struct talk *talk = arg;
-	const struct lock *lock = talk->job->lock;
-	bool answered = talk->answered || talk->job->outcome.answered;
-	struct message_facts facts = job_facts(talk->job, -1);
-
-	if (f == NULL && talk->outage)
-		message_tell(MESSAGE_RECOVERED, lock->want.name, &facts,
-		    "the server answers again");
-	talk->outage = f != NULL && (watched(talk->job) ||
-	    (answered && !talk->budget->nonblock) ||
-	    talk->job->spec->waiting.if_unreachable == UNREACHABLE_WAIT);
-	if (!talk->outage)
-		return;
-	message_tell(MESSAGE_OUTAGE, lock->want.name, &facts,
-	    "%s; still trying", f->text);
-	notify_status(talk->job->spec->caller.notify, f->text);
-	talk->again_at = 0;	/* what is waited for, once that is over */
-}
-
-/*
- * The holder comes first, since the line may be cut.  It is drawn each second,
- * so it has whole seconds.
- */
-static bool
-draw(const struct job *job, struct lock_holder r)
-{
-	int64_t age = (deadline_now() - r.learned) / DEADLINE_MS;
-	char who[RIVAL_SIZE], ahead[40] = "", text[RIVAL_SIZE + 640];
-
-	if (r.ahead > 0)
-		snprintf(ahead, sizeof(ahead), ", %" PRId64 " ahead", r.ahead);
-	r.ahead = 0;
-	r.since_ms -= (r.since_ms + age) % 1000;
-	if (r.ends_ms > age)
-		r.ends_ms -= (r.ends_ms - age) % 1000;
-	snprintf(text, sizeof(text), "waiting%s: %s; lock '%s'", ahead,
-	    describe(who, &r, job), job->lock->want.name);
-	return message_live(text);
-}
-
-/* Whether there is something new, or nothing was said for a minute. */
-static bool
-is_news(struct talk *talk, const struct lock_holder *r)
-{
-	char holder[sizeof(talk->holder)] = "";
-	int64_t now = deadline_now();
-
-	if (r->known)
-		owner_format(holder, sizeof(holder), &r->owner);
-	if (now < talk->again_at && strcmp(holder, talk->holder) == 0)
-		return false;
-	memcpy(talk->holder, holder, sizeof(holder));
-	talk->again_at = now + REPEAT_TIME;
-	return true;
-}
-
-/* On a terminal this is one line that is kept up to date. */
-static bool
-say_waiting(void *arg, const struct lock_holder *holder)
-{
-	struct talk *talk = arg;
-	const struct job *job = talk->job;
-	const struct lock *lock = job->lock;
-	const struct caller *caller = &job->spec->caller;
-	struct message_facts facts = job_facts(job, -1);
-	char rival[RIVAL_SIZE], text[RIVAL_SIZE + 40];
-	/* A script's wait is not left silent by timeout(1)'s process group. */
-	bool drawn = watched(job) && !caller->dumb &&
-	    (job->command.argv != NULL || message_in_foreground()) &&
-	    draw(job, *holder);
-
-	if (!is_news(talk, holder))
-		return true;
-	snprintf(text, sizeof(text), "waiting: %s",
-	    describe(rival, holder, job));
-	notify_status(caller->notify, text);
-	if (watched(job) && !drawn)
-		message_tell(MESSAGE_WAITING, lock->want.name, &facts, "%s",
-		    text);
-	return watched(job) || caller->notify != NULL;
-}
-
-static bool
-keep_waiting(void *arg, int64_t lasted, struct failure *f)
-{
-	struct talk *talk = arg;
-
-	return outage_keep_waiting(&talk->wait, talk->job, lasted, f);
-}
-
-/* --replace */
-static enum result
-replace(void *arg, bool again, struct failure *f)
-{
-	const struct talk *talk = arg;
-
-	return replace_holders(talk->job, again, f);
-}
-
-/* Say WHY the command is not started. */
-static void
-say_not_run(const struct job *job, enum message_event event, int status,
-    const char *why)
-{
-	struct message_facts facts = job_facts(job, status);
-	/* "cannot run ..." says it already. */
-	bool said = event == MESSAGE_FAILED &&
-	    (status == STATUS_NOEXEC || status == STATUS_NOTFOUND);
-
-	message_tell(event, job->spec->lock.name, &facts, "%s%s", why,
-	    job->command.argv != NULL && !said ? MESSAGE_NOT_RUN : "");
-}
-
-/* The message for a run that --once-per skips because of the success H. */
-static void
-describe_success(char *dst, size_t size, const struct lock_holder *h)
-{
-	char who[256] = "another process", ago[24], left[24];
-
-	if (h->known)
-		owner_format(who, sizeof(who), &h->owner);
-	snprintf(dst, size, "skipped: the run that %s started %s ago succeeded "
-	    "(%s), and counts for this one; the next run is allowed %s%s", who,
-	    duration_format(ago, sizeof(ago), h->since_ms), h->owner.command,
-	    h->ends_ms > 0 ? "in " : "now", h->ends_ms > 0
-		? duration_format(left, sizeof(left), h->ends_ms) : "");
-}
-
-/* A wait that ends without the lock is not one of --schedule's silent skips. */
-static bool
-is_scheduled_skip(const struct job_spec *spec, enum result result)
-{
-	return spec->lock.schedule != NULL && !spec->lock.rerun &&
-	    (spec->waiting.nonblock || result == RESULT_NEEDLESS ||
-		result == RESULT_CROWDED);
-}
-
-static void
-say_given_up(const struct job *job, enum result result, int status)
-{
-	const struct lock_request *want = &job->spec->lock;
-	const struct lock_holder *h = &job->outcome.holder;
-	char buffer[RIVAL_SIZE], wait[24], text[RIVAL_SIZE + 140];
-	const char *rival;
-	bool skip = is_scheduled_skip(job->spec, result);
-	/* On a terminal, silence would look like a success. */
-	bool by_hand =
-	    want->schedule != NULL && !want->rerun && isatty(STDERR_FILENO);
-
-	/* With -E 0 this is no news, unless all is to be told. */
-	if ((status == 0 || skip) && !message_verbose() && !by_hand)
-		return;
-	if (job->spec->waiting.silent && result == RESULT_BUSY)
-		return;
-	rival = describe(buffer, h, job);
-	if (result == RESULT_NEEDLESS && want->schedule != NULL)
-		snprintf(text, sizeof(text), "%s: %s",
-		    skip ? "skipped" : "busy", job->outcome.failure.text);
-	else if (result == RESULT_NEEDLESS)
-		describe_success(text, sizeof(text), h);
-	else if (result == RESULT_CROWDED)
-		snprintf(text, sizeof(text),
-		    "skipped: another process is already waiting: %s", rival);
-	else if (result == RESULT_SENT_HOME)
-		snprintf(text, sizeof(text), "%s after %s",
-		    job->outcome.failure.text,
-		    duration_format(wait, sizeof(wait), job->waited_ms));
-	else if (job->budget.nonblock)
-		snprintf(text, sizeof(text), "busy: %s", rival);
-	else
-		snprintf(text, sizeof(text), "gave up after %s: %s",
-		    duration_format(wait, sizeof(wait), job->budget.wait_ms),
-		    rival);
-	if (by_hand)
-		snprintf(text + strlen(text), sizeof(text) - strlen(text),
-		    " (add --rerun to run it %s)", result == RESULT_NEEDLESS ||
-		    h->state == SNAPSHOT_COOLING ? "now" : "once the lock is free");
-	say_not_run(job, result == RESULT_BUSY || result == RESULT_SENT_HOME ||
-	    want->rerun ? MESSAGE_BUSY : MESSAGE_SKIPPED, status, text);
-}
 
 /* Returns the signal that ended it, or 0. */
 static int
@@ -371,19 +81,6 @@ late_until(const struct job *job)
 		deadline_wall_us() / 1000);
 }
 
-static void
-say_warning(const struct lock *lock)
-{
-	const char *text = lock->backend->warning != NULL
-	    ? lock->backend->warning(lock) : NULL;
-
-	if (text != NULL)
-		message_say(MESSAGE_WARNING, lock->want.name, "%s", text);
-	if (lock->backend->drawback != NULL &&
-	    (text = lock->backend->drawback(lock->backend, &lock->want)) != NULL)
-		message_say(MESSAGE_CHOICE, lock->want.name, "%s", text);
-}
-
 /*
  * rules.md: detached children.  Returns whether to ask again: once, even with
  * the same chain, because the job and its keeper may have ended meanwhile.
@@ -412,14 +109,37 @@ drop_aliases(struct job *job, bool answered, struct failure *f)
 	return job_make_lock(job, f) == 0;
 }
 
+/* The argument of the callbacks of one wait. */
+struct wait {
+	struct progress progress; /* first, for those of progress.h */
+	struct outage outage;
+};
+
+static bool
+keep_waiting(void *arg, int64_t lasted, struct failure *f)
+{
+	struct wait *wait = arg;
+
+	return outage_keep_waiting(&wait->outage, wait->progress.job, lasted, f);
+}
+
+/* --replace */
+static enum result
+replace(void *arg, bool again, struct failure *f)
+{
+	const struct wait *wait = arg;
+
+	return replace_holders(wait->progress.job, again, f);
+}
+
 /* A signal that does not end us only interrupts: then we ask again. */
 static enum result
 pursue(struct job *job, const struct job_budget *budget, struct failure *f)
 {
 	const struct job_waiting *how = &job->spec->waiting;
 	struct lock *lock = job->lock;
-	struct talk talk = { .job = job, .budget = budget,
-		.wait = OUTAGE_INIT };
+	struct wait wait = { .progress = { .job = job, .budget = budget },
+		.outage = OUTAGE_INIT };
 	int64_t until = deadline_after_ms(budget->wait_ms);
 	struct lock_patience patience = {
 		.nonblock = budget->nonblock,
@@ -432,15 +152,15 @@ pursue(struct job *job, const struct job_budget *budget, struct failure *f)
 		.connect_ns = connect_time(job, budget),
 		.retry_until = job->began + how->retry_ms * DEADLINE_MS,
 		.busy = how->replace ? replace : NULL,
-		.waiting = say_waiting,
-		.outage = say_outage,
+		.waiting = progress_waiting,
+		.outage = progress_outage,
 		.keep_waiting = keep_waiting,
-		.waiting_arg = &talk,
+		.waiting_arg = &wait,
 	};
 	enum result result;
 	bool reached = false;
 
-	say_warning(lock);
+	progress_warn(lock);
 	handback_finish(&lock->want, deadline_now() + lock->want.terms.io);
 	if (budget->nonblock || (how->full_attempt && budget->wait_ms != -1))
 		job_ping(job);
@@ -449,7 +169,7 @@ pursue(struct job *job, const struct job_budget *budget, struct failure *f)
 		lock->interrupt_fd = job->signals.fd;
 		result = lock_acquire(lock, &patience, &job->outcome);
 		job->retried |= job->outcome.retried;
-		talk.answered |= job->outcome.answered;
+		wait.progress.answered |= job->outcome.answered;
 		reached = job->outcome.reached |= reached;
 		*f = job->outcome.failure;
 		lock->interrupt_fd = -1;
@@ -462,8 +182,9 @@ pursue(struct job *job, const struct job_budget *budget, struct failure *f)
 		}
 	} while (result == RESULT_INTERRUPTED
 	    ? job->ended_by == 0 && lock_start_over(lock, f) == 0
-	    : drop_detached(job, f) || drop_aliases(job, talk.answered, f));
-	outage_end(&talk.wait);
+	    : drop_detached(job, f) ||
+		drop_aliases(job, wait.progress.answered, f));
+	outage_end(&wait.outage);
 	job->waited_ms = (deadline_now() - job->began) / DEADLINE_MS;
 	return result;
 }
@@ -540,19 +261,13 @@ begin(struct job *job)
 	return job->ended_by == 0;
 }
 
-static void
-say_acquired(const struct job *job)
+/* A wait that ends without the lock is not one of --schedule's silent skips. */
+static bool
+is_scheduled_skip(const struct job_spec *spec, enum result result)
 {
-	struct message_facts facts = job_facts(job, -1);
-	char waited[24], fence[32] = "";
-
-	if (job->lock->fence >= 0)
-		snprintf(fence, sizeof(fence), ", fence %lld",
-		    (long long)job->lock->fence);
-	message_tell(MESSAGE_ACQUIRED, job->spec->lock.name, &facts,
-	    "locked after %s%s",
-	    duration_format(waited, sizeof(waited), job->waited_ms), fence);
-	notify_status(job->spec->caller.notify, "the lock is held");
+	return spec->lock.schedule != NULL && !spec->lock.rerun &&
+	    (spec->waiting.nonblock || result == RESULT_NEEDLESS ||
+		result == RESULT_CROWDED);
 }
 
 /* Turn the RESULT of the wait into that of getting_acquire(). */
@@ -560,6 +275,7 @@ static enum result
 conclude(struct job *job, enum result result, int *status, struct failure *f)
 {
 	const struct job_spec *spec = job->spec;
+	bool skip = is_scheduled_skip(spec, result);
 
 	reap_strangers(false);
 	message_erase_live();
@@ -571,17 +287,16 @@ conclude(struct job *job, enum result result, int *status, struct failure *f)
 	switch (result) {
 	case RESULT_OK:
 		job->acquired = deadline_now();
-		say_acquired(job);
+		progress_acquired(job);
 		rise(job);
 		return RESULT_OK;
 	case RESULT_BUSY:
 	case RESULT_SENT_HOME:
 	case RESULT_CROWDED:
 	case RESULT_NEEDLESS:
-		*status = spec->waiting.skip_succeeds &&
-		    is_scheduled_skip(spec, result)
+		*status = spec->waiting.skip_succeeds && skip
 		    ? STATUS_OK : spec->waiting.conflict_status;
-		say_given_up(job, result, *status);
+		progress_given_up(job, result, *status, skip);
 		f->status = 0;
 		return spec->lock.rerun ? RESULT_BUSY : result;
 	case RESULT_INTERRUPTED:
@@ -623,6 +338,6 @@ getting_refuse(const struct job *job, const struct failure *f,
 	char text[sizeof(f->text) + 256];
 
 	snprintf(text, sizeof(text), "%s%s", f->text, advice);
-	say_not_run(job, MESSAGE_FAILED, f->status, text);
+	progress_not_run(job, MESSAGE_FAILED, f->status, text);
 	return f->status;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * From "wants the lock" to "has it", as the user sees it: the jitter, how
- * long to wait, what is said meanwhile, and signals that end it.
+ * The acquisition of a job's lock: the jitter, the wait and the signals that end
+ * it, the fallback, and the exit status.  progress.h has its messages.
  */
 #ifndef GETTING_H
 #define GETTING_H

@@ -529,11 +529,6 @@ visit_server(const struct doctor *doctor, struct doctor_facts *facts)
 	doctor_facts_init(&v.facts);
 	note_ourselves(&v);
 	v.session = session_new(doctor->settings);
-	if (v.session == NULL) {
-		failure_set(&v.f, STATUS_OS, "out of memory");
-		tell_failure(&v, "reach", "");
-		return;
-	}
 	session_cap(v.session, INFO_MAX);
 	examine(&v);
 	reply_free(v.reply);

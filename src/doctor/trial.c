@@ -25,8 +25,7 @@ clean_up(const struct session_settings *settings,
 
 	(void)snprintf(
 	    key, sizeof(key), "%s:{%s}", request->prefix, request->name);
-	if (s != NULL)
-		(void)session_call(s, &q, NULL, NULL);
+	(void)session_call(s, &q, NULL, NULL);
 	session_free(s);
 }
 

@@ -54,8 +54,9 @@ proxy_diagnose(const struct session_settings *settings, int64_t deadline,
 	plain.url = &url;
 	plain.client_name = NULL;
 	plain.detects_cluster = false;
-	if (!proxy_suspected(f) || (s = session_new(&plain)) == NULL)
+	if (!proxy_suspected(f))
 		return false;
+	s = session_new(&plain);
 	session_interrupt(s, interrupt_fd);
 	confirmed = proxy_closes_at(s, &q);
 	session_free(s);

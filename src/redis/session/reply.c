@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "redis/session/reply.h"
 
-#include <errno.h>
 #include <hiredis/hiredis.h>
 #include <string.h>
 
 #include "base/error/limits.h"
+#include "base/error/memory.h"
 #include "base/text/number.h"
 
 /* The shortest value, "+" and CRLF: no reply has more values than this. */
@@ -99,16 +99,14 @@ reply_parse(struct redisReader **reader, const char *buf, size_t len)
 {
 	void *made = NULL;
 
-	errno = ENOMEM;
 	if (*reader == NULL)
-		*reader = redisReaderCreate();
-	if (*reader == NULL)
-		return NULL;
+		*reader = memory_need(redisReaderCreate());
 	if (redisReaderFeed(*reader, buf, len) == REDIS_OK &&
 	    redisReaderGetReply(*reader, &made) == REDIS_OK && made != NULL)
 		return made;
+	if ((*reader)->err == REDIS_ERR_OOM)
+		return memory_need(nullptr);
 	/* It may be waiting for the rest of something. */
-	errno = (*reader)->err == REDIS_ERR_OOM ? ENOMEM : EPROTO;
 	reply_forget(reader);
 	return NULL;
 }

@@ -130,9 +130,8 @@ enum reply_extent reply_scan(
     struct reply_scan *scan, const char *buf, size_t len, size_t cap);
 
 /*
- * The reply that is in the LEN bytes at BUF.  NULL and errno if hiredis refuses
- * it (EPROTO) or out of memory (ENOMEM).  *READER, at first NULL, is kept for
- * the next one until reply_forget().
+ * The reply that is in the LEN bytes at BUF, or NULL if hiredis refuses it.
+ * *READER, at first NULL, is kept for the next one until reply_forget().
  */
 struct reply *reply_parse(
     struct redisReader **reader, const char *buf, size_t len);

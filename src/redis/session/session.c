@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
@@ -14,10 +15,8 @@
 struct session *
 session_new(const struct session_settings *settings)
 {
-	struct session *s = calloc(1, sizeof(*s));
+	struct session *s = memory_zeroed(1, sizeof(*s));
 
-	if (s == NULL)
-		return NULL;
 	s->settings = *settings;
 	if (settings->client_name != NULL) {
 		snprintf(s->client_name, sizeof(s->client_name), "%s",
@@ -41,8 +40,7 @@ session_another(struct session *s)
 {
 	struct session *other = session_new(&s->settings);
 
-	if (other != NULL)
-		session_share(other, s);
+	session_share(other, s);
 	return other;
 }
 

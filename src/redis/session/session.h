@@ -65,10 +65,7 @@ struct session_settings {
 	int64_t replicas_ms; /* ... after that long */
 };
 
-/*
- * The settings are copied, and so is the client name; what else they point to
- * is not.  NULL: no memory.
- */
+/* The settings are copied, with the client name, but no other text or URL. */
 struct session *session_new(const struct session_settings *settings);
 /* One with the settings of S, which goes where S goes (session_share()). */
 struct session *session_another(struct session *s);

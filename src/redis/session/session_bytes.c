@@ -1,31 +1,24 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 #include <hiredis/hiredis.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
 #define READ_SIZE ((size_t)4096)
 
-static enum result
-no_memory(struct session *s)
-{
-	return failure_as(
-	    RESULT_FAILED, session_reason(s), STATUS_OS, "out of memory");
-}
-
-/* Have room for N more bytes.  What was there may be a password. */
-static int
+/* Have room for N more bytes.  Not by realloc(3): there may be a password. */
+static void
 buffer_room(struct session_buffer *b, size_t n)
 {
 	size_t size = b->size == 0 ? READ_SIZE : b->size;
 	char *data;
 
 	if (b->size - b->end >= n)
-		return 0;
+		return;
 	if (b->start > 0) {
 		memmove(b->data, b->data + b->start, b->end - b->start);
 		b->end -= b->start;
@@ -34,10 +27,8 @@ buffer_room(struct session_buffer *b, size_t n)
 	while (size - b->end < n)
 		size *= 2;
 	if (size == b->size)
-		return 0;
-	data = malloc(size);
-	if (data == NULL)
-		return -1;
+		return;
+	data = memory_need(malloc(size));
 	if (b->data != NULL) {
 		memcpy(data, b->data, b->end);
 		explicit_bzero(b->data, b->size);
@@ -45,55 +36,44 @@ buffer_room(struct session_buffer *b, size_t n)
 	}
 	b->data = data;
 	b->size = size;
-	return 0;
 }
 
 /* ------------------------------------------------------------------ */
 /* Sending */
 
 /* The COUNT words as one request.  hiredis's copy may hold a password. */
-static int
+static void
 put(struct session_buffer *b, const char **words, const size_t *lens,
     size_t count)
 {
 	char *bytes;
 	long long len = redisFormatCommandArgv(&bytes, (int)count, words, lens);
-	int result;
 
-	if (len < 0)
-		return -1;
-	result = buffer_room(b, (size_t)len);
-	if (result == 0) {
-		memcpy(b->data + b->end, bytes, (size_t)len);
-		b->end += (size_t)len;
-	}
+	bytes = memory_need(len >= 0 ? bytes : nullptr);
+	buffer_room(b, (size_t)len);
+	memcpy(b->data + b->end, bytes, (size_t)len);
+	b->end += (size_t)len;
 	explicit_bzero(bytes, (size_t)len);
 	redisFreeCommand(bytes);
-	return result;
 }
 
 /* The COUNT words of FIRST, followed by those of Q. */
-static int
+static void
 put_joined(struct session_buffer *b, const char *const *first, size_t count,
     const struct session_request *q)
 {
 	size_t total = count + q->argc;
-	const char **words = calloc(total, sizeof(*words));
-	size_t *lens = calloc(total, sizeof(*lens));
-	int result = -1;
+	const char **words = memory_zeroed(total, sizeof(*words));
+	size_t *lens = memory_zeroed(total, sizeof(*lens));
 
-	if (words != NULL && lens != NULL) {
-		for (size_t i = 0; i < total; i++) {
-			words[i] = i < count ? first[i] : q->argv[i - count];
-			lens[i] = i < count || q->lens == NULL
-				      ? strlen(words[i])
-				      : q->lens[i - count];
-		}
-		result = put(b, words, lens, total);
+	for (size_t i = 0; i < total; i++) {
+		words[i] = i < count ? first[i] : q->argv[i - count];
+		lens[i] = i < count || q->lens == NULL ? strlen(words[i])
+						       : q->lens[i - count];
 	}
+	put(b, words, lens, total);
 	free(words);
 	free(lens);
-	return result;
 }
 
 void
@@ -110,20 +90,16 @@ session_put(struct session *s, const struct session_request *q, bool whole)
 		first[2] = nkeys;
 		count = 3;
 	}
-	if (put_joined(&s->out, first, count, q) == -1)
-		s->out.failed = true;
+	put_joined(&s->out, first, count, q);
 }
 
 enum result
 session_push(struct session *s)
 {
 	size_t sent;
-	enum result r;
+	enum result r = transport_send(&s->transport,
+	    s->out.data + s->out.start, s->out.end - s->out.start, &sent);
 
-	if (s->out.failed)
-		return no_memory(s);
-	r = transport_send(&s->transport, s->out.data + s->out.start,
-	    s->out.end - s->out.start, &sent);
 	s->out.start += sent;
 	if (r != RESULT_PENDING)
 		session_wipe(s);
@@ -133,7 +109,6 @@ session_push(struct session *s)
 void
 session_wipe(struct session *s)
 {
-	s->out.failed = false;
 	/* After a fork, to write costs a page. */
 	if (s->out.end == 0)
 		return;
@@ -170,8 +145,8 @@ read_more(struct session *s)
 	enum result r;
 	size_t n = 0;
 
-	if (buffer_room(&s->in, READ_SIZE) != 0)
-		return no_memory(s);
+	/* The cap bounds it: session_take() reads no further. */
+	buffer_room(&s->in, READ_SIZE);
 	r = transport_recv(&s->transport, s->in.data + s->in.end,
 	    s->in.size - s->in.end, &n, session_reason(s));
 	s->in.end += n;
@@ -188,7 +163,7 @@ parse(struct session *s, struct reply **reply)
 
 	*reply = reply_parse(&s->reader, s->in.data + s->in.start, len);
 	if (*reply == NULL)
-		return errno == ENOMEM ? no_memory(s) : session_garbage(s);
+		return session_garbage(s);
 	s->spoke = true;
 	s->in.start += len;
 	s->unread = s->in.start != s->in.end;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Who we are and where we work: said in front of the first request. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/secrets/password.h"
@@ -17,9 +18,8 @@ greet(struct session *s, enum session_topic topic, size_t argc,
 	const struct session_request q = { .argc = argc, .argv = argv };
 
 	if (s->greeting_count > TOPIC_REQUEST)
-		s->out.failed = true;
-	else
-		s->greetings[s->greeting_count++] = topic;
+		abort(); /* no connection has so many: see struct session */
+	s->greetings[s->greeting_count++] = topic;
 	session_put(s, &q, false);
 }
 

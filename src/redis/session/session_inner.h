@@ -74,7 +74,6 @@ enum session_topic {
 struct session_buffer {
 	char *data;
 	size_t start, end, size; /* start..end is in use */
-	bool failed;		 /* something had no room */
 };
 
 struct session {
@@ -177,7 +176,7 @@ void session_note_loss(const struct session *s);
 /* Put a request behind what is to be sent. */
 void session_put(
     struct session *s, const struct session_request *q, bool whole_script);
-/* Send what has been put together, as far as it goes.  FAILED: no memory. */
+/* Send what has been put together, as far as it goes. */
 enum result session_push(struct session *s);
 /* Forget what has not been sent. */
 void session_wipe(struct session *s);

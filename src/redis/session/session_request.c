@@ -220,8 +220,8 @@ deliver(struct session *s)
 		s->phase = PHASE_NONE;
 		return RESULT_OK;
 	}
-	if (r == RESULT_PENDING || r == RESULT_FAILED)
-		return r == RESULT_PENDING ? r : session_drop(s, r);
+	if (r == RESULT_PENDING)
+		return r;
 	s->phase = PHASE_HEAR;
 	/*
 	 * A reply is hardly ever there yet: to wait for it first saves a call.

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/error/failure.h"
+#include "base/error/memory.h"
 #include "base/secrets/secret.h"
 
 /* Enough for a key that shares its file with a whole bundle of CAs. */
@@ -18,11 +19,9 @@ static unsigned reads;
 static char *
 read_secret(const char *what, const char *path, struct failure *f)
 {
-	char *text = calloc(1, SECRET_MAX + 1);
+	char *text = memory_zeroed(1, SECRET_MAX + 1);
 
-	if (text == NULL)
-		failure_set(f, STATUS_OS, "out of memory");
-	else if (secret_read(what, path, text, SECRET_MAX, f) != -1)
+	if (secret_read(what, path, text, SECRET_MAX, f) != -1)
 		return text;
 	secret_free(text);
 	return NULL;
@@ -59,9 +58,7 @@ find_or_add(const char *path, bool secret)
 	for (file = files; file != NULL; file = file->next)
 		if (strcmp(file->path, path) == 0 && (file->secret || !secret))
 			return file;
-	file = calloc(1, sizeof(*file) + size);
-	if (file == NULL)
-		return NULL;
+	file = memory_zeroed(1, sizeof(*file) + size);
 	memcpy(file->path, path, size);
 	file->secret = secret;
 	file->next = files;
@@ -74,14 +71,9 @@ pem_cache_read(
     const char *what, const char *path, bool secret, struct failure *f)
 {
 	struct pem_cache_file *file = find_or_add(path, secret);
-	struct stamp stamp;
+	struct stamp stamp = file->stamp;
 	char *text;
 
-	if (file == NULL) {
-		failure_set(f, STATUS_OS, "out of memory");
-		return NULL;
-	}
-	stamp = file->stamp;
 	if (!stamp_refresh(&stamp, path) && file->text != NULL)
 		return file;
 	text = file->secret ? read_secret(what, path, f)

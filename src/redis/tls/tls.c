@@ -11,6 +11,7 @@
 #include <time.h>
 
 #include "base/error/failure.h"
+#include "base/error/memory.h"
 #include "redis/tls/tls_inner.h"
 #include "redis/url/locator.h"
 
@@ -199,17 +200,15 @@ tls_new(struct locator *locator, struct failure *f)
 
 	if (context == NULL)
 		return NULL;
-	tls = malloc(sizeof(*tls));
-	if (tls != NULL) {
-		*tls = (struct tls){ .locator = locator,
-			.generation = locator->generation,
-			.url = locator->server,
-			.fd = -1,
-			.alert = -1,
-			.verdict = X509_V_OK };
-		if (prepare(tls, context))
-			return tls;
-	}
+	tls = memory_zeroed(1, sizeof(*tls));
+	*tls = (struct tls){ .locator = locator,
+		.generation = locator->generation,
+		.url = locator->server,
+		.fd = -1,
+		.alert = -1,
+		.verdict = X509_V_OK };
+	if (prepare(tls, context))
+		return tls;
 	tls_drop(tls);
 	failure_set(f, STATUS_OS, "cannot prepare TLS: out of memory");
 	return NULL;

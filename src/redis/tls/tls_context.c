@@ -15,6 +15,7 @@
 #include <sys/stat.h>
 
 #include "base/error/failure.h"
+#include "base/error/memory.h"
 #include "base/secrets/secret.h"
 #include "base/text/text.h"
 #include "redis/tls/pem_cache.h"
@@ -185,8 +186,7 @@ set_protocol(SSL_CTX *context, const struct url_tls *use, struct failure *f)
 	if (use->ciphers == NULL)
 		return 0;
 	/* With an anonymous cipher, there would be no certificate to verify. */
-	if (asprintf(&ciphers, "%s:!aNULL:!eNULL", use->ciphers) == -1)
-		return failure_set(f, STATUS_OS, "out of memory");
+	ciphers = memory_format("%s:!aNULL:!eNULL", use->ciphers);
 	tls_lib.ERR_clear_error();
 	accepted = tls_lib.SSL_CTX_set_cipher_list(context, ciphers);
 	free(ciphers);
@@ -279,7 +279,7 @@ read_files(const struct url_tls *use, struct files *files, struct failure *f)
 }
 
 /*
- * The key of USE in the cache, which outlives its strings; or NULL.  The other
+ * The key of USE in the cache, which outlives its strings.  The other
  * members are applied to each connection, in tls.c.
  */
 static char *
@@ -294,27 +294,24 @@ make_key(const struct url_tls *use)
 		if (parts[i] != NULL)
 			text_format(
 			    &key, " %zu:%zu:%s", i, strlen(parts[i]), parts[i]);
-	if (key.failed)
-		text_free(&key);
 	return key.data;
 }
 
 static struct cached_context *
 find_or_add(const struct url_tls *use)
 {
-	struct cached_context *entry = cache;
 	char *key = make_key(use);
+	struct cached_context *entry;
 
-	if (key == NULL)
-		return NULL;
-	while (entry != NULL && strcmp(entry->key, key) != 0)
-		entry = entry->next;
-	if (entry == NULL && (entry = malloc(sizeof(*entry))) != NULL) {
-		*entry = (struct cached_context){ .next = cache, .key = key };
-		cache = entry;
-	} else {
-		secret_free(key);
+	for (entry = cache; entry != nullptr; entry = entry->next) {
+		if (strcmp(entry->key, key) == 0) {
+			secret_free(key);
+			return entry;
+		}
 	}
+	entry = memory_zeroed(1, sizeof(*entry));
+	*entry = (struct cached_context){ .next = cache, .key = key };
+	cache = entry;
 	return entry;
 }
 
@@ -325,10 +322,6 @@ tls_context(const struct url_tls *use, struct failure *f)
 	struct files files = { 0 };
 	SSL_CTX *context;
 
-	if (entry == NULL) {
-		failure_set(f, STATUS_OS, "out of memory");
-		return NULL;
-	}
 	if (entry->context != NULL)
 		f = NULL; /* there is a context to fall back on */
 	if (tls_load(f) == -1 || read_files(use, &files, f) == -1)

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/error/failure.h"
+#include "base/error/memory.h"
 #include "base/text/span.h"
 #include "base/text/text.h"
 #include "redis/tls/tls_inner.h"
@@ -91,16 +92,12 @@ static const STACK_OF(CONF_VALUE) * find_policy(CONF *file, const char *path)
 int
 tls_policy_apply(SSL_CTX *context, struct failure *f)
 {
-	char *path = CONF_get1_default_config_file();
-	SSL_CONF_CTX *target = SSL_CONF_CTX_new();
-	CONF *file = NCONF_new(NULL);
+	char *path = memory_need(CONF_get1_default_config_file());
+	SSL_CONF_CTX *target = memory_need(SSL_CONF_CTX_new());
+	CONF *file = memory_need(NCONF_new(NULL));
 	const CONF_VALUE *line;
 	int result = 0;
 
-	if (path == NULL || target == NULL || file == NULL) {
-		result = failure_set(f, STATUS_OS, "out of memory");
-		goto out;
-	}
 	SSL_CONF_CTX_set_ssl_ctx(target, context);
 	(void)SSL_CONF_CTX_set_flags(
 	    target, SSL_CONF_FLAG_FILE | SSL_CONF_FLAG_CLIENT);
@@ -111,7 +108,6 @@ tls_policy_apply(SSL_CTX *context, struct failure *f)
 		    "allows in '%.60s = %.200s': build netflock for this host",
 		    line->name, line->value);
 	(void)SSL_CONF_CTX_finish(target);
-out:
 	NCONF_free(file);
 	SSL_CONF_CTX_free(target);
 	OPENSSL_free(path);

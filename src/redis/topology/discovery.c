@@ -8,6 +8,7 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
 #include "redis/session/session.h"
 #include "redis/session/transport.h"
 #include "redis/topology/discovery_inner.h"
@@ -75,26 +76,19 @@ discovery_free(struct locator *locator)
 static struct discovery *
 discovery_new(struct locator *locator, const struct session_settings *settings)
 {
-	struct discovery *d = calloc(1, sizeof(*d));
+	struct discovery *d = memory_zeroed(1, sizeof(*d));
 	struct session_settings own = *settings;
 
 	locator->search = d;
-	if (d == NULL)
-		return NULL;
 	d->epoll = -1;
 	d->no_cluster = settings->no_cluster;
 	own.finder = NULL;
 	while (d->count < URL_HOSTS_MAX &&
 	       url_nth(locator->url, d->count, &d->asked[d->count].url)) {
-		struct asked *a = &d->asked[d->count];
+		struct asked *a = &d->asked[d->count++];
 
 		own.url = &a->url;
 		a->session = session_new(&own);
-		if (a->session == NULL) {
-			discovery_free(locator);
-			return NULL;
-		}
-		d->count++;
 	}
 	return d;
 }
@@ -379,8 +373,8 @@ step(struct locator *locator, const struct session_settings *settings,
 	int votes, outdated;
 	bool all;
 
-	if (d == NULL && (d = discovery_new(locator, settings)) == NULL)
-		return failure_as(RESULT_FAILED, f, STATUS_OS, "out of memory");
+	if (d == NULL)
+		d = discovery_new(locator, settings);
 	if (deadline_now() < d->repeat_at)
 		return RESULT_PENDING;
 	if (!d->running)

@@ -5,34 +5,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "base/text/text.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
-static bool
-is_known(const struct nodes *nodes, const struct node *node)
+void
+nodes_add(struct nodes *nodes, const struct node *node)
 {
-	for (size_t i = 0; i < nodes->count; i++) {
+	for (size_t i = 0; i < nodes->count; i++)
 		if (strcmp(nodes->at[i].host, node->host) == 0 &&
 		    strcmp(nodes->at[i].port, node->port) == 0)
-			return true;
-	}
-	return false;
-}
-
-int
-nodes_add(struct nodes **nodes, const struct node *node)
-{
-	size_t size = sizeof(**nodes) + ((*nodes)->count + 1) * sizeof(*node);
-	struct nodes *grown;
-
-	if (is_known(*nodes, node))
-		return 0;
-	if ((grown = realloc(*nodes, size)) == NULL)
-		return -1;
-	grown->at[grown->count++] = *node;
-	*nodes = grown;
-	return 0;
+			return;
+	nodes->at = memory_grow(nodes->at, nodes->count, sizeof(*node));
+	nodes->at[nodes->count++] = *node;
 }
 
 /* Of a RANGE of slots and its master's id, which all nodes spell alike. */
@@ -54,13 +40,13 @@ read_slots(
 {
 	for (size_t i = 0; i < reply_count(slots); i++) {
 		const struct reply *master = reply_at(reply_at(slots, i), 2);
-		struct node *node = &nodes->at[nodes->count];
+		struct node node;
 
-		snprintf(node->host, sizeof(node->host), "%s",
+		snprintf(node.host, sizeof(node.host), "%s",
 		    locator_host(s->locator, reply_text(reply_at(master, 0))));
-		snprintf(node->port, sizeof(node->port), "%d",
+		snprintf(node.port, sizeof(node.port), "%d",
 		    (unsigned short)reply_integer(reply_at(master, 1), 0));
-		nodes->count += !is_known(nodes, node);
+		nodes_add(nodes, &node);
 		nodes->slots += digest(reply_at(slots, i));
 	}
 	nodes->cluster = true;
@@ -85,15 +71,11 @@ nodes_find(struct session *s, int64_t deadline, struct nodes **nodes,
 	if (result == RESULT_OK && cluster)
 		result = session_call(s, &q, &reply, f);
 	if (result == RESULT_OK) {
-		*nodes = calloc(1, sizeof(**nodes) +
-		    (reply_count(reply) + 1) * sizeof(struct node));
-		if (*nodes == NULL)
-			result = failure_as(
-			    RESULT_FAILED, f, STATUS_OS, "out of memory");
-		else if (cluster)
+		*nodes = memory_zeroed(1, sizeof(**nodes));
+		if (cluster)
 			read_slots(s, reply, *nodes);
 		else
-			(*nodes)->count = 1;
+			nodes_add(*nodes, &(struct node){});
 	}
 	reply_free(reply);
 	return result;
@@ -102,6 +84,8 @@ nodes_find(struct session *s, int64_t deadline, struct nodes **nodes,
 void
 nodes_free(struct nodes *nodes)
 {
+	if (nodes != nullptr)
+		free(nodes->at);
 	free(nodes);
 }
 
@@ -109,12 +93,13 @@ enum result
 nodes_go(struct session *s, const struct nodes *nodes, size_t n,
     struct failure *f)
 {
-	const struct node *node = &nodes->at[n];
-	const struct url *server = s->locator->server;
-
 	if (n >= nodes->count)
 		return failure_as(RESULT_FAILED, f, STATUS_UNAVAILABLE,
 		    "no node of the cluster has locks");
+
+	const struct node *node = &nodes->at[n];
+	const struct url *server = s->locator->server;
+
 	if (node->port[0] == '\0' ||
 	    (session_is_open(s) && strcmp(server->host, node->host) == 0 &&
 		strcmp(server->port, node->port) == 0))

@@ -22,7 +22,7 @@ struct nodes {
 	bool cluster;
 	uint64_t slots; /* a digest of which master has which */
 	size_t count;
-	struct node at[];
+	struct node *at;
 };
 
 /*
@@ -31,8 +31,8 @@ struct nodes {
  */
 enum result nodes_find(struct session *s, int64_t deadline,
     struct nodes **nodes, struct failure *f);
-/* Add NODE unless it is known.  Returns 0, or -1 without memory. */
-int nodes_add(struct nodes **nodes, const struct node *node);
+/* Add NODE unless it is known. */
+void nodes_add(struct nodes *nodes, const struct node *node);
 void nodes_free(struct nodes *nodes);
 /* S asks the Nth of them from now on. */
 enum result nodes_go(struct session *s, const struct nodes *nodes, size_t n,

@@ -7,7 +7,6 @@
 /* A session that nobody watches steps its probe only with each request. */
 static constexpr int64_t PROBE_TIME = 10'000 * DEADLINE_MS;
 
-/* Returns NULL without memory. */
 static struct session *
 begin_probe(const struct session *s)
 {
@@ -17,8 +16,6 @@ begin_probe(const struct session *s)
 		.no_redirects = true };
 	struct session *probe = session_new(&settings);
 
-	if (probe == nullptr)
-		return nullptr;
 	locator_found(probe->locator, s->locator->server, false);
 	session_begin(probe, &(struct session_request){ .kind = SESSION_ASK,
 				 .argc = 2,
@@ -50,8 +47,6 @@ relocation_step(struct session *s)
 
 		if (s->probe == nullptr)
 			s->probe = begin_probe(s);
-		if (s->probe == nullptr)
-			return false;
 		if (session_step(s->probe, &hello, nullptr) == RESULT_PENDING) {
 			s->check_name_at = backoff_poll_at(s->probe->began);
 			return false;

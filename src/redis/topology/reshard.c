@@ -41,15 +41,13 @@ parse_address(struct span address, bool by_name)
 	return node;
 }
 
-/*
- * Read the reply TEXT, in which a migration is "[SLOT->-ID]".  Returns 0, or -1
- * without memory.
- */
-static int
-read_nodes(struct reshard *r, const char *text, struct nodes **nodes)
+/* Read the reply TEXT, in which a migration is "[SLOT->-ID]". */
+static void
+read_nodes(struct reshard *r, const char *text, struct nodes *nodes)
 {
 	/* Reach a new master as CLUSTER SLOTS names the others. */
-	bool by_name = mentions(text, ",", span_of((*nodes)->at[0].host));
+	bool by_name = mentions(
+	    text, ",", span_of(nodes->count > 0 ? nodes->at[0].host : ""));
 	bool migrating = strstr(text, "->-") != NULL;
 
 	r->migrating |= migrating;
@@ -69,28 +67,23 @@ read_nodes(struct reshard *r, const char *text, struct nodes **nodes)
 		    !mentions(text, "->-", words[ID]))
 			continue;
 		node = parse_address(words[ADDRESS], by_name);
-		if (nodes_add(nodes, &node) == -1)
-			return -1;
+		nodes_add(nodes, &node);
 	}
-	return 0;
 }
 
-/* Take over FOUND, and add it to *NODES.  Returns as read_nodes(). */
-static int
+/* Take over FOUND, and add it to *NODES. */
+static void
 merge(struct reshard *r, struct nodes *found, struct nodes **nodes)
 {
-	int result = 0;
-
 	r->slot_changes += *nodes != NULL && found->slots != r->slots;
 	r->slots = found->slots;
 	if (*nodes == NULL) {
 		*nodes = found;
-		return 0;
+		return;
 	}
-	for (size_t i = 0; i < found->count && result == 0; i++)
-		result = nodes_add(nodes, &found->at[i]);
+	for (size_t i = 0; i < found->count; i++)
+		nodes_add(*nodes, &found->at[i]);
 	nodes_free(found);
-	return result;
 }
 
 static enum result
@@ -123,14 +116,13 @@ reshard_observe(struct reshard *r, struct session *s, int64_t deadline,
 		result = nodes_find(s, deadline, &found, f);
 	if (result == RESULT_OK && first && found->cluster)
 		result = ask_nodes(s, deadline, &reply, f);
-	if (result != RESULT_OK)
+	if (result == RESULT_OK) {
+		merge(r, found, nodes);
+		read_nodes(r, reply_text(reply), *nodes);
+		r->blind |= reply_kind(reply) == REPLY_ERROR;
+	} else {
 		nodes_free(found);
-	else if (merge(r, found, nodes) == -1 ||
-		 read_nodes(r, reply_text(reply), nodes) == -1)
-		result =
-		    failure_as(RESULT_FAILED, f, STATUS_OS, "out of memory");
-	r->blind |= result == RESULT_OK && reply != NULL &&
-		    reply_kind(reply) == REPLY_ERROR;
+	}
 	if (first)
 		r->first_epoch = r->epoch;
 	reply_free(reply);

@@ -28,7 +28,7 @@ unreachable_add(struct text *nodes, const struct session *s)
 	if (contains(nodes, node->host, node->port))
 		return false;
 	text_format(nodes, LINE, node->host, node->port);
-	return !nodes->failed;
+	return true;
 }
 
 bool

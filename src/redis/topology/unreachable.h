@@ -12,7 +12,7 @@ struct reply;
 struct session;
 struct text;
 
-/* Add the node of the latest request.  False: it is known, or no memory. */
+/* Add the node of the latest request.  False if it is known. */
 bool unreachable_add(struct text *nodes, const struct session *s);
 /* Whether REPLY, which S has just received, redirects to one of NODES. */
 bool unreachable_is_target(const struct text *nodes, const struct session *s,

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "redis/url/url.h"
 
 void
@@ -68,9 +69,7 @@ locator_redirect(struct locator *locator, const char *host, const char *port,
 		return false;
 	/* It is reused, since an older connection may still point to it. */
 	if (locator->redirected == nullptr)
-		locator->redirected = malloc(sizeof(target));
-	if (locator->redirected == nullptr)
-		return false;
+		locator->redirected = memory_zeroed(1, sizeof(target));
 	*locator->redirected = target;
 	locator_found(locator, locator->redirected, false);
 	locator->route = route;

@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
 #include "base/os/task.h"
 #include "base/time/deadline.h"
 #include "redis/url/url.h"
@@ -117,11 +118,9 @@ run_errand(void *arg)
 static int
 start_thread(const struct url *url, int out)
 {
-	struct errand *e = malloc(sizeof(*e));
+	struct errand *e = memory_zeroed(1, sizeof(*e));
 	int error;
 
-	if (e == NULL)
-		return errno;
 	*e = (struct errand){ *url, out };
 	error = task_thread(run_errand, e);
 	if (error != 0)

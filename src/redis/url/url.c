@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "base/error/limits.h"
+#include "base/error/memory.h"
 #include "base/text/number.h"
 #include "redis/url/url_inner.h"
 
@@ -366,9 +367,8 @@ int
 url_parse(const char *text, struct url *url, struct failure *f)
 {
 	memset(url, 0, sizeof(*url));
-	if (strpbrk(text, "@?") != NULL &&
-	    (url->strings = malloc(strlen(text) + 1)) == NULL)
-		return failure_set(f, STATUS_OS, "out of memory");
+	if (strpbrk(text, "@?") != NULL)
+		url->strings = memory_zeroed(1, strlen(text) + 1);
 	if (read_text(url, span_trim(span_of(text), SPAN_SPACE), f) == 0) {
 		set_endpoint(url);
 		return 0;

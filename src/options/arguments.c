@@ -17,6 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "options/inner.h"
 
 /* Two records, because an odd number misaligns the arrays of arg_end(). */
@@ -33,11 +34,14 @@ struct spelling {
 	char letter[2]; /* "" for the long names */
 };
 
+/* More than all letters and all rows. */
+static constexpr size_t SPELLINGS = OPTIONS_ROWS + sizeof(OPTIONS_LETTERS);
+
 struct parser {
-	void **table; /* the spellings, and then END */
-	struct spelling *spellings;
 	size_t count;
 	struct arg_end *end;
+	void *table[SPELLINGS + 1]; /* the spellings, and then END */
+	struct spelling spellings[SPELLINGS];
 };
 
 /* It follows each word, so that argtable2 shows whether that needs a value. */
@@ -76,40 +80,24 @@ add(struct parser *p, struct options *o, enum options_id id, char letter)
 }
 
 /* Letters come first: at index 0, "--flag=value" would count as unknown. */
-static int
-open_parser(struct parser *p, struct options *o)
+static struct parser *
+open_parser(struct options *o)
 {
-	size_t room = OPTIONS_ROWS + strlen(OPTIONS_LETTERS);
+	struct parser *p = memory_zeroed(1, sizeof(*p));
 
-	p->table = malloc((room + 1) * sizeof(*p->table));
-	p->spellings = malloc(room * sizeof(*p->spellings));
-	p->end = arg_end(RECORDS);
-	if (p->table == NULL || p->spellings == NULL || p->end == NULL)
-		return options_no_memory(o);
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
 		for (const char *l = options_table[id].letters; l && *l; l++)
 			add(p, o, id, *l);
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
 		add(p, o, id, '\0');
-	p->table[p->count] = p->end;
-	return 0;
-}
-
-static void
-close_parser(struct parser *p)
-{
-	void *end = p->end;
-
-	arg_freetable(&end, 1);
-	free(p->spellings);
-	free(p->table);
+	p->table[p->count] = p->end = memory_need(arg_end(RECORDS));
+	return p;
 }
 
 /* The first error record of a word. */
 struct record {
 	enum {
 		FINE,
-		NO_MEMORY,
 		UNKNOWN,
 		UNKNOWN_LETTER,
 		NEEDS_VALUE,
@@ -136,7 +124,7 @@ read_record(const struct arg_end *end, const char *word)
 			  : code == ARG_EMISSARG ? NEEDS_VALUE
 						 : UNKNOWN;
 	} else if (code == ARG_EMALLOC && strchr(word, ARG_EMALLOC) == NULL) {
-		r.error = NO_MEMORY;
+		(void)memory_need(nullptr); /* it exits */
 	} else {
 		r.letter = (char)code;
 		r.error = word[1] == '-' ? TAKES_NO_VALUE : UNKNOWN_LETTER;
@@ -162,8 +150,6 @@ refuse(struct options *o, const char *word, const struct record *r)
 	char letter[] = { '-', r->letter, '\0' };
 
 	switch (r->error) {
-	case NO_MEMORY:
-		return options_no_memory(o);
 	case IS_REFUSED:
 		return options_usage_refused(o, r->option->id);
 	case TAKES_NO_VALUE:
@@ -212,12 +198,13 @@ is_at_option(const struct options *o)
 static int
 read_words(struct options *o)
 {
-	struct parser p = { 0 };
-	int result = open_parser(&p, o);
+	struct parser *p = open_parser(o);
+	int result = 0;
 
 	while (result == 0 && is_at_option(o))
-		result = read_word(&p, o);
-	close_parser(&p);
+		result = read_word(p, o);
+	arg_freetable(&p->table[p->count], 1);
+	free(p);
 	return result;
 }
 

@@ -4,11 +4,10 @@
  * settled here, and then stand in its struct url only.
  */
 #include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
 #include "base/message.h"
 #include "options/inner.h"
 #include "redis/url/url.h"
@@ -42,28 +41,19 @@ options_access_url_wins(
 	return rank(o, url) < rank(o, id);
 }
 
-/* A background keeper rereads *PATH after it has changed to "/". */
-static int
-anchor(const struct access *a, const char **path)
+/* PATH may be nullptr.  A background keeper rereads it from within "/". */
+static const char *
+anchor(struct options *o, const char *path)
 {
-	bool background =
-	    a->o->operands.fd != -1 || options_given(a->o, OPTION_PID);
-	struct options_path *made;
+	bool background = o->operands.fd != -1 || options_given(o, OPTION_PID);
 	char directory[PATH_MAX];
-	size_t size;
 
-	if (!background || *path == NULL || **path == '/' ||
-	    getcwd(directory, sizeof(directory)) == NULL)
-		return 0;
-	size = strlen(directory) + strlen(*path) + sizeof("/");
-	made = malloc(sizeof(*made) + size);
-	if (made == NULL)
-		return options_no_memory(a->o);
-	snprintf(made->text, size, "%s/%s", directory, *path);
-	made->next = a->o->paths;
-	a->o->paths = made;
-	*path = made->text;
-	return 0;
+	if (!background || path == nullptr || *path == '/' ||
+	    getcwd(directory, sizeof(directory)) == nullptr)
+		return path;
+	char *absolute = memory_format("%s/%s", directory, path);
+	strings_adopt(&o->paths, absolute);
+	return absolute;
 }
 
 /* A reload keeps what a pipe has given, and the state of a rotation. */
@@ -96,7 +86,7 @@ use_password_file(const struct access *a, enum options_id id,
 		return 0;
 	login->file = file;
 	if (file->current == NULL &&
-	    (anchor(a, &path) == -1 || open_password(a->o, file, path) == -1))
+	    open_password(a->o, file, anchor(a->o, path)) == -1)
 		return options_blame(a->o, OPTIONS_LIST(id));
 	return 0;
 }
@@ -149,15 +139,15 @@ keeps_parameter(const struct access *a, enum options_id id, const char *shown)
 	return keeps;
 }
 
-static int
+static void
 settle_path(const struct access *a, enum options_id id, const char **path)
 {
 	if (!keeps_parameter(a, id, *path))
 		*path = a->o->values[id].text;
-	return anchor(a, path);
+	*path = anchor(a->o, *path);
 }
 
-static int
+static void
 settle_tls(const struct access *a)
 {
 	struct url_tls *use = &a->url->use;
@@ -174,11 +164,10 @@ settle_tls(const struct access *a)
 		use->capath = use->cadata = NULL;
 	use->sni = a->o->values[OPTION_SNI].text;
 	use->bundle = options_raw_variable("SSL_CERT_FILE");
-	if (settle_path(a, OPTION_CACERT, &use->cacert) == -1 ||
-	    settle_path(a, OPTION_CERT, &use->cert) == -1 ||
-	    settle_path(a, OPTION_KEY, &use->key) == -1)
-		return -1;
-	return anchor(a, &use->capath);
+	settle_path(a, OPTION_CACERT, &use->cacert);
+	settle_path(a, OPTION_CERT, &use->cert);
+	settle_path(a, OPTION_KEY, &use->key);
+	use->capath = anchor(a->o, use->capath);
 }
 
 /* Whoever asks for TLS must not be given a connection without it. */
@@ -219,7 +208,8 @@ options_access_read(
 		if (id == OPTION_URL &&
 		    (read_login(&a) == -1 || read_sentinel_login(&a) == -1))
 			return -1;
-		if (settle_tls(&a) == -1 || check_tls(&a) == -1)
+		settle_tls(&a);
+		if (check_tls(&a) == -1)
 			return -1;
 		insecure |= urls[i].use.insecure;
 	}

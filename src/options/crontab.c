@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* The options that a comment gives to one job of a crontab. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "options/inner.h"
@@ -8,49 +7,29 @@
 
 #define BLANKS " \t"
 
-/* Copy the word at *TEXT to DST.  Returns its end; NULL: a quote is open. */
-static char *
-unquote(char *dst, const char **text)
+/* Add the words of TEXT, without their quotes.  False: a quote is open. */
+static bool
+split(struct strings *words, const char *text)
 {
-	const char *p = *text;
+	struct text word = {};
 	char quote = '\0';
 
-	for (; *p != '\0' && (quote != '\0' || !strchr(BLANKS, *p)); p++) {
-		if (quote == '\0' && (*p == '\'' || *p == '"'))
-			quote = *p;
-		else if (*p == quote)
-			quote = '\0';
-		else
-			*dst++ = *p;
+	while (*(text += strspn(text, BLANKS)) != '\0' && *text != '#') {
+		for (; *text != '\0'; text++) {
+			if (quote == '\0' && strchr(BLANKS, *text) != nullptr)
+				break;
+			if (quote == '\0' && (*text == '\'' || *text == '"'))
+				quote = *text;
+			else if (*text == quote)
+				quote = '\0';
+			else
+				text_add(&word, text, 1);
+		}
+		strings_add(words, text_string(&word));
+		text_empty(&word);
 	}
-	*dst++ = '\0';
-	*text = p;
-	return quote == '\0' ? dst : NULL;
-}
-
-/* TEXT as a command line, in one allocation.  NULL with F set if it fails. */
-static char **
-split(const char *text, int *argc, struct failure *f)
-{
-	static char program[] = "netflock";
-	size_t size = strlen(text) + 1, most = size / 2 + 2;
-	char **argv = calloc(1, most * sizeof(*argv) + size), *next;
-
-	if (argv == NULL) {
-		failure_set(f, STATUS_OS, "out of memory");
-		return NULL;
-	}
-	argv[0] = program;
-	next = (char *)(argv + most);
-	for (*argc = 1; next != NULL; next = unquote(next, &text)) {
-		text += strspn(text, BLANKS);
-		if (*text == '\0' || *text == '#')
-			return argv;
-		argv[(*argc)++] = next;
-	}
-	free(argv);
-	failure_set(f, STATUS_USAGE, "a quote is not closed");
-	return NULL;
+	text_free(&word);
+	return quote == '\0';
 }
 
 static int
@@ -101,27 +80,26 @@ struct options *
 options_of_comment(
     const struct options *all, const char *comment, struct failure *f)
 {
+	struct strings words = {};
+
+	strings_add(&words, "netflock");
+	bool is_closed = split(&words, comment);
 	struct options_call call = { .forms = all->call.forms,
 		.form = all->form,
+		.argc = (int)words.count,
+		.argv = words.all,
 		.closed_fds = all->call.closed_fds };
-	struct options *job;
+	struct options *job =
+	    options_new(&call, (size_t)all->values[OPTION_WITH].count);
 
-	call.argv = split(comment, &call.argc, f);
-	if (call.argv == NULL)
-		return NULL;
-	job = options_new(&call, (size_t)all->values[OPTION_WITH].count);
-	if (job == NULL) {
-		free(call.argv);
-		failure_set(f, STATUS_OS, "out of memory");
-		return NULL;
-	}
-	job->own_argv = call.argv;
-	if (read_job(job, all) == -1) {
-		*f = job->failure;
-		options_free(job);
-		return NULL;
-	}
-	return job;
+	job->own_argv = words;
+	if (!is_closed)
+		options_refuse(job, "a quote is not closed");
+	else if (read_job(job, all) == 0)
+		return job;
+	*f = job->failure;
+	options_free(job);
+	return nullptr;
 }
 
 void

@@ -12,6 +12,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
 #include "base/secrets/secret.h"
 #include "options/inner.h"
 
@@ -71,9 +72,7 @@ read_open(struct options_file *file, int fd, struct failure *f)
 
 	if (is_null_device(fd))
 		return 0;
-	file->text = malloc(TEXT_SIZE);
-	if (file->text == NULL)
-		return failure_set(f, STATUS_OS, "out of memory");
+	file->text = memory_need(malloc(TEXT_SIZE));
 	len = secret_read_config(fd, file->path, file->text, TEXT_SIZE, f);
 	if (len == -1)
 		return -1;

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "base/message.h"
+#include "base/secrets/secret.h"
 #include "options/inner.h"
 
 #define COLUMNS_MAX 10000
@@ -37,10 +39,8 @@ options_new(const struct options_call *call, size_t more)
 {
 	size_t room = (size_t)call->argc + more + 1;
 	struct options *o =
-	    calloc(1, sizeof(*o) + 4 * room * sizeof(o->lists[0]));
+	    memory_zeroed(1, sizeof(*o) + 4 * room * sizeof(o->lists[0]));
 
-	if (o == NULL)
-		return NULL;
 	o->call = *call;
 	o->form = call->form;
 	o->caller = read_caller(call->closed_fds);
@@ -99,26 +99,6 @@ options_settle(struct options *o)
 	return o->form->check(o);
 }
 
-/* A reload needs them with their passwords, which the check overwrites. */
-static int
-keep_arguments(struct options *o)
-{
-	size_t count = (size_t)o->call.argc, size = 0;
-	char *next;
-
-	for (size_t i = 0; i < count; i++)
-		size += strlen(o->call.argv[i]) + 1;
-	o->own_argv = calloc(1, (count + 1) * sizeof(*o->own_argv) + size);
-	if (o->own_argv == NULL)
-		return options_no_memory(o);
-	next = (char *)(o->own_argv + count + 1);
-	for (size_t i = 0; i < count; i++) {
-		o->own_argv[i] = next;
-		next = stpcpy(next, o->call.argv[i]) + 1;
-	}
-	return 0;
-}
-
 static int
 parse(struct options *o)
 {
@@ -126,8 +106,10 @@ parse(struct options *o)
 
 	if (result != 0)
 		return result == 1 ? 0 : -1;
-	if (options_flag(o, OPTION_LOOP) && keep_arguments(o) == -1)
-		return -1;
+	/* A reload needs the words with the passwords that a check hides. */
+	if (options_flag(o, OPTION_LOOP))
+		for (int i = 0; i < o->call.argc; i++)
+			strings_add(&o->own_argv, o->call.argv[i]);
 	return options_read_configuration(o) == -1 ? -1 : options_settle(o);
 }
 
@@ -158,10 +140,6 @@ options_parse(struct options **o, const struct options_call *call)
 	int status;
 
 	*o = options_new(call, 0);
-	if (*o == NULL) {
-		message_always(NULL, "out of memory");
-		return STATUS_OS;
-	}
 	if (parse(*o) == 0)
 		return STATUS_OK;
 	status = say_why(*o);
@@ -177,22 +155,15 @@ options_free(struct options *o)
 	password_close(&o->sentinel_password);
 	for (int i = 0; i < o->file_count; i++)
 		options_file_free(&o->files[i]);
-	if (o->urls.data != NULL)
-		explicit_bzero(o->urls.data, o->urls.size);
-	text_free(&o->urls);
+	secret_free(o->urls);
 	text_free(&o->schedules);
 	options_repeat_free(&o->repeated);
 	options_urls_free(o->servers, o->server_room);
 	free(o->servers);
 	options_urls_free(o->fallback_url, o->fallback_url != NULL);
 	free(o->fallback_url);
-	while (o->paths != NULL) {
-		struct options_path *path = o->paths;
-
-		o->paths = path->next;
-		free(path);
-	}
-	free(o->own_argv);
+	strings_free(&o->paths);
+	strings_free(&o->own_argv);
 	free(o);
 }
 

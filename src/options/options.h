@@ -44,7 +44,7 @@ struct options_call {
 /*
  * Returns 0 if the entry point of options_form() is to be called, for help and
  * version, too.  Otherwise an error was printed, and this is the exit status.
- * *O is set in any case, to NULL if there is no memory.
+ * *O is set in any case.
  */
 int options_parse(struct options **o, const struct options_call *call);
 void options_free(struct options *o);

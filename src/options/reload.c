@@ -40,13 +40,9 @@ options_reload(const struct options *current, bool force, struct failure *f)
 	f->status = STATUS_OK;
 	if (!is_rereadable(current))
 		return NULL;
-	if (current->own_argv != NULL)
-		call.argv = current->own_argv;
+	if (current->own_argv.count > 0)
+		call.argv = current->own_argv.all;
 	o = options_new(&call, 0);
-	if (o == NULL) {
-		failure_set(f, STATUS_OS, "out of memory");
-		return NULL;
-	}
 	o->previous = current;
 	if (read_again(o, force)) {
 		o->previous = NULL;

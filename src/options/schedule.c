@@ -47,8 +47,6 @@ join_schedules(struct options *o)
 	for (int i = 0; i < v->count; i++)
 		text_format(
 		    &o->schedules, "%s%s", i > 0 ? "; " : "", v->all[i]);
-	if (o->schedules.failed)
-		return failure_set(&o->failure, STATUS_OS, "out of memory");
 	v->text = text_string(&o->schedules);
 	return options_value_read(
 	    OPTION_SCHEDULE, "--schedule", v->text, &v->number, &o->failure);

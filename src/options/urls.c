@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "base/secrets/secret.h"
 #include "base/text/span.h"
 #include "options/inner.h"
@@ -45,12 +46,9 @@ options_urls_are_several(const char *list)
 static int
 parse_one(struct span text, struct url *url, struct failure *f)
 {
-	char *copy = strndup(text.at, text.len);
-	int result;
+	char *copy = memory_need(strndup(text.at, text.len));
+	int result = url_parse(copy, url, f);
 
-	if (copy == NULL)
-		return failure_set(f, STATUS_OS, "out of memory");
-	result = url_parse(copy, url, f);
 	secret_free(copy);
 	return result;
 }

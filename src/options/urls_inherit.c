@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/error/memory.h"
 #include "base/secrets/secret.h"
 #include "options/inner.h"
 #include "redis/url/url.h"
@@ -252,7 +253,7 @@ inherit_group(
 	}
 }
 
-int
+void
 options_inherit(
     struct options *o, struct options_file *file, const char *source)
 {
@@ -260,10 +261,8 @@ options_inherit(
 	struct options_replaced *r;
 
 	if (url->count == 0 || url->text == o->url)
-		return 0;
-	r = file->replaced = calloc(1, sizeof(*r));
-	if (r == NULL)
-		return options_no_memory(o);
+		return;
+	r = file->replaced = memory_zeroed(1, sizeof(*r));
 	r->file = file;
 	(void)snprintf(r->mismatch, sizeof(r->mismatch),
 	    "%.150s differs from the url of that file", source);
@@ -276,7 +275,6 @@ options_inherit(
 	}
 	for (size_t i = 0; i < GROUPS; i++)
 		inherit_group(o, r, &groups[i]);
-	return 0;
 }
 
 void

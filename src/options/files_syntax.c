@@ -12,7 +12,6 @@
 #include <strings.h>
 
 #include "base/text/utf8.h"
-#include "options/hint.h"
 #include "options/inner.h"
 #include "redis/url/url.h"
 
@@ -213,7 +212,7 @@ find_option(const char *key)
 		word[i] =
 		    (char)(key[i] == '_' ? '-'
 					 : tolower((unsigned char)key[i]));
-	return options_table_word(word, len);
+	return options_table_word((struct span){ word, len });
 }
 
 static bool
@@ -235,7 +234,8 @@ refuse_unknown(const char *key, const char *value, struct failure *f)
 		return failure_set(f, STATUS_CONFIG,
 		    "unknown key (not shown: it may be a password)");
 	if (!is_key(word))
-		word = options_hint_any_option(word, near, sizeof(near));
+		word = options_hint_option(
+		    word, nullptr, true, near, sizeof(near));
 	if (word == NULL || !is_key(word))
 		return failure_set(f, STATUS_CONFIG, "unknown key '%s'", key);
 	return failure_set(f, STATUS_CONFIG,

@@ -36,7 +36,7 @@ options_form_of_word(const struct options_form *forms, const char *word)
 const struct options_form *
 options_form_of_topic(const struct options_form *forms, const char *word)
 {
-	enum options_id id = options_table_word(word, strlen(word));
+	enum options_id id = options_table_word(span_of(word));
 	const struct options_form *form = options_form_of_word(forms, word);
 
 	if (form != NULL || id == OPTIONS_ROWS)

@@ -42,28 +42,30 @@ is_same(char a, char b)
  * no slips.
  */
 static int
-slips(const char *a, size_t a_len, const char *b, size_t b_len)
+slips(struct span a, struct span b)
 {
 	int d[NEAR_LONGEST + 1][NEAR_LONGEST + 1];
 	size_t i, j;
 
-	if (a_len > NEAR_LONGEST || b_len > NEAR_LONGEST)
+	if (a.len > NEAR_LONGEST || b.len > NEAR_LONGEST)
 		return NEAR_LONGEST;
-	for (i = 0; i <= a_len; i++)
+	for (i = 0; i <= a.len; i++)
 		d[i][0] = (int)i;
-	for (j = 0; j <= b_len; j++)
+	for (j = 0; j <= b.len; j++)
 		d[0][j] = (int)j;
-	for (i = 1; i <= a_len; i++) {
-		for (j = 1; j <= b_len; j++) {
+	for (i = 1; i <= a.len; i++) {
+		for (j = 1; j <= b.len; j++) {
 			d[i][j] = least(d[i - 1][j] + 1, d[i][j - 1] + 1,
-			    d[i - 1][j - 1] + !is_same(a[i - 1], b[j - 1]));
-			if (i > 1 && j > 1 && is_same(a[i - 1], b[j - 2]) &&
-			    is_same(a[i - 2], b[j - 1]) &&
+			    d[i - 1][j - 1] +
+				!is_same(a.at[i - 1], b.at[j - 1]));
+			if (i > 1 && j > 1 &&
+			    is_same(a.at[i - 1], b.at[j - 2]) &&
+			    is_same(a.at[i - 2], b.at[j - 1]) &&
 			    d[i][j] > d[i - 2][j - 2])
 				d[i][j] = d[i - 2][j - 2] + 1;
 		}
 	}
-	return d[a_len][b_len];
+	return d[a.len][b.len];
 }
 
 bool
@@ -77,18 +79,15 @@ options_hint_is_mistyped(const char *typed, const char *name)
 	if (len < NAME_SHORTEST || isdigit((unsigned char)typed[same]) ||
 	    isdigit((unsigned char)name[same]))
 		return false;
-	return slips(typed + same, strlen(typed + same), name + same,
-		   len - same) <= 1;
+	return slips(span_of(typed + same), span_of(name + same)) <= 1;
 }
 
 /* Whether the comma-separated LIST has WORD, in any letter case. */
 static bool
 is_listed(const char *list, const char *word)
 {
-	size_t n = 0;
-
-	while ((list = options_table_next(list, &n)) != NULL)
-		if (n == strlen(word) && strncasecmp(word, list, n) == 0)
+	for (struct span w = {}; options_table_next(list, &w);)
+		if (span_is_like(w, word))
 			return true;
 	return false;
 }
@@ -122,15 +121,11 @@ options_hint_foreign(const char *word, const enum options_id *among)
 static bool
 negates(struct span negated, struct span plain)
 {
-	char prefix[8];
-
-	if (negated.len <= plain.len ||
-	    negated.len - plain.len >= sizeof(prefix))
-		return false;
-	snprintf(prefix, negated.len - plain.len + 1, "%s", negated.at);
-	return is_listed("un,no,in", prefix) &&
-	       strncasecmp(negated.at + strlen(prefix), plain.at, plain.len) ==
-		   0;
+	return (span_strip_prefix(&negated, "un") ||
+		   span_strip_prefix(&negated, "no") ||
+		   span_strip_prefix(&negated, "in")) &&
+	       negated.len == plain.len &&
+	       strncasecmp(negated.at, plain.at, plain.len) == 0;
 }
 
 /* The opposite of an option is only two letters away, but is never meant. */
@@ -139,7 +134,7 @@ distance_to(struct span word, struct span option)
 {
 	if (negates(word, option) || negates(option, word))
 		return NEAR_LONGEST;
-	return slips(word.at, word.len, option.at, option.len);
+	return slips(word, option);
 }
 
 static const char *
@@ -153,47 +148,41 @@ const char *
 options_hint_option(const char *word, const enum options_id *among,
     bool drastic, char *dst, size_t size)
 {
-	const char *w, *begins = NULL;
-	size_t len = strlen(word), n, begins_len = 0, begin_count = 0;
-	int distance, best = len < 5 ? 2 : 3;
+	struct span nearest = {}, begins = {};
+	size_t len = strlen(word), begin_count = 0;
+	int best = len < 5 ? 2 : 3;
 	enum options_id foreign = options_hint_foreign(word, among);
 
 	if (foreign != OPTIONS_ROWS && options_hint_on_terminal())
 		return put_long_name(foreign, dst, size);
-	dst[0] = '\0';
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-		if (options_table[id].help == NULL ||
-		    !options_table_has(among, id) ||
-		    (options_table[id].drastic && !drastic))
+		const struct options_row *row = &options_table[id];
+
+		if (row->help == NULL || !options_table_has(among, id) ||
+		    (row->drastic && !drastic))
 			continue;
-		n = 0;
-		w = options_table[id].words;
-		while ((w = options_table_next(w, &n)) != NULL) {
-			distance = is_listed(synonyms[id], word)
+		for (struct span w = {}; options_table_next(row->words, &w);) {
+			int distance = is_listed(synonyms[id], word)
 				       ? 0
-				       : distance_to(span_of(word),
-					     (struct span){ w, n });
+				       : distance_to(span_of(word), w);
+
 			if (distance < best) {
 				best = distance;
-				snprintf(dst, size, "%.*s", (int)n, w);
+				nearest = w;
 			}
-			if (len < n && memcmp(w, word, len) == 0) {
+			if (len < w.len && memcmp(w.at, word, len) == 0) {
 				begin_count++;
 				begins = w;
-				begins_len = n;
 			}
 		}
 	}
 	/* An abbreviation, which we do not take, but understand. */
-	if (dst[0] == '\0' && begin_count == 1)
-		snprintf(dst, size, "%.*s", (int)begins_len, begins);
-	return dst[0] != '\0' ? dst : NULL;
-}
-
-const char *
-options_hint_any_option(const char *word, char *dst, size_t size)
-{
-	return options_hint_option(word, NULL, true, dst, size);
+	if (nearest.len == 0 && begin_count == 1)
+		nearest = begins;
+	if (nearest.len == 0)
+		return nullptr;
+	snprintf(dst, size, "%.*s", SPAN_ARGS(nearest));
+	return dst;
 }
 
 const char *
@@ -203,7 +192,7 @@ options_hint_topic(const char *word, char *dst, size_t size)
 
 	return foreign != OPTIONS_ROWS
 		   ? put_long_name(foreign, dst, size)
-		   : options_hint_any_option(word, dst, size);
+		   : options_hint_option(word, nullptr, true, dst, size);
 }
 
 bool
@@ -268,7 +257,7 @@ options_hint_command(const struct options_form *forms, const char *word)
 		if (strcmp(word, c->name) == 0)
 			continue;
 		/* One slip or other capitals; or an abbreviation. */
-		if (slips(word, len, c->name, strlen(c->name)) <= 1 ||
+		if (slips(span_of(word), span_of(c->name)) <= 1 ||
 		    (len >= LEAST_LETTERS &&
 			strncasecmp(word, c->name, len) == 0))
 			return c->name;
@@ -331,14 +320,10 @@ is_for_shell(const char *word)
 static bool
 is_shell_word(const char *word)
 {
-	const char *w = "cd,source,.,export,set,unset,umask,ulimit,exec,eval,"
-			"command,trap,pushd,if,for,while,until,case,[[,{,!,:";
-	size_t n = 0;
-
-	while ((w = options_table_next(w, &n)) != NULL)
-		if (n == strlen(word) && memcmp(word, w, n) == 0)
-			return true;
-	return false;
+	return span_is_listed(
+	    "cd source . export set unset umask ulimit exec eval command trap "
+	    "pushd if for while until case [[ { ! :",
+	    span_of(word));
 }
 
 bool

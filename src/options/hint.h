@@ -51,9 +51,7 @@ const char *options_hint_command(
  * terminal, a duration may follow the command of "pause".
  */
 const char *options_hint_guess(const struct options_typed *run);
-/* The long name, in DST, of the option that WORD may stand for; or NULL. */
-const char *options_hint_any_option(const char *word, char *dst, size_t size);
-/* The same for a topic of the help, where no terminal is needed. */
+/* The long name, in DST, of the option that the topic WORD means; or NULL. */
 const char *options_hint_topic(const char *word, char *dst, size_t size);
 /* Whether "-h" is followed by what redis-cli would take for a host. */
 bool options_hint_names_host(const struct options *o);

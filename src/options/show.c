@@ -129,20 +129,19 @@ static void
 show_option(enum options_id id, const char *word)
 {
 	const struct options_row *row = &options_table[id];
-	const char *w = row->words, *lead = "option\t", *p;
+	const char *choice, *lead = "option\t", *p;
 	char help[80];
-	size_t n = 0;
 
 	for (p = row->letters; p != NULL && *p != '\0'; p++, lead = ",")
 		printf("%s-%c", lead, *p);
-	for (; (w = options_table_next(w, &n)) != NULL; lead = ",")
-		printf("%s--%.*s", lead, (int)n, w);
+	for (struct span w = {}; options_table_next(row->words, &w); lead = ",")
+		printf("%s--%.*s", lead, SPAN_ARGS(w));
 	printf("\t%s\t%s\t%s", options_titles[options_table_group(id, word)],
 	    word, options_table_help(id, word, help, sizeof(help)));
 	if (row->value != NULL)
 		printf("\t%s\t%s\t", row->value, options_value_noun(id));
-	for (n = 0; (w = options_table_choice(id, n)) != NULL; n++)
-		printf("%s%s", n > 0 ? " " : "", w);
+	for (size_t n = 0; (choice = options_table_choice(id, n)) != NULL; n++)
+		printf("%s%s", n > 0 ? " " : "", choice);
 	putchar('\n');
 }
 

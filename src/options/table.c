@@ -419,16 +419,14 @@ options_table_default(enum options_id id)
 	return otherwise != NULL ? otherwise : options_table_choice(id, 0);
 }
 
-const char *
-options_table_next(const char *list, size_t *len)
+bool
+options_table_next(const char *list, struct span *word)
 {
-	if (list == NULL)
-		return NULL;
-	list += *len;
-	if (*len > 0 && *list == ',')
-		list++;
-	*len = strcspn(list, ",");
-	return *len > 0 ? list : NULL;
+	if (word->at != nullptr)
+		list = word->at + word->len + (word->at[word->len] == ',');
+	if (list != nullptr)
+		*word = (struct span){ list, strcspn(list, ",") };
+	return word->len > 0;
 }
 
 const char *
@@ -441,27 +439,23 @@ options_table_words(enum options_id id)
 
 /* The first option whose long name is WORD or, unless WHOLE, begins so. */
 static enum options_id
-find_word(const char *word, size_t len, bool whole)
+find_word(struct span word, bool whole)
 {
-	enum options_id id;
+	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
+		const char *list = options_table_words(id);
 
-	for (id = 0; id < OPTIONS_ROWS; id++) {
-		const char *w = options_table_words(id);
-		size_t n = 0;
-
-		while ((w = options_table_next(w, &n)) != NULL) {
-			if ((whole ? n == len : n >= len) &&
-			    memcmp(w, word, len) == 0)
+		for (struct span w = {}; options_table_next(list, &w);)
+			if ((whole ? w.len == word.len : w.len >= word.len) &&
+			    memcmp(w.at, word.at, word.len) == 0)
 				return id;
-		}
 	}
-	return id;
+	return OPTIONS_ROWS;
 }
 
 enum options_id
-options_table_word(const char *word, size_t len)
+options_table_word(struct span word)
 {
-	return find_word(word, len, true);
+	return find_word(word, true);
 }
 
 static enum options_id
@@ -480,7 +474,7 @@ options_table_spelled(const char *text)
 {
 	const char *word = strncmp(text, "--", 2) == 0 ? text + 2 : text;
 	enum options_id id = text[0] == '-' && strlen(text) == 2
-	    ? find_letter(text[1]) : options_table_word(word, strlen(word));
+	    ? find_letter(text[1]) : options_table_word(span_of(word));
 
 	return id < OPTIONS_ROWS && options_table[id].help != NULL
 	    ? id : OPTIONS_ROWS;
@@ -489,10 +483,10 @@ options_table_spelled(const char *text)
 bool
 options_table_abbreviates(const char *word)
 {
-	size_t len = strcspn(word, "=");
+	struct span name = { word, strcspn(word, "=") };
 
-	return find_word(word, len, true) == OPTIONS_ROWS &&
-	       find_word(word, len, false) != OPTIONS_ROWS;
+	return find_word(name, true) == OPTIONS_ROWS &&
+	       find_word(name, false) != OPTIONS_ROWS;
 }
 
 const char *

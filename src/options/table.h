@@ -11,6 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/text/span.h"
+
 enum options_id {
 	OPTION_NONBLOCK,
 	OPTION_IF_WAITING,
@@ -267,16 +269,16 @@ const char *options_table_choice(enum options_id id, size_t n);
 /* All long names that are accepted for it, separated by commas. */
 const char *options_table_words(enum options_id id);
 /* The option with this long name; OPTIONS_ROWS if there is none. */
-enum options_id options_table_word(const char *word, size_t len);
+enum options_id options_table_word(struct span word);
 /* The option "ttl", "--ttl" or "-t"; OPTIONS_ROWS unless the help has it. */
 enum options_id options_table_spelled(const char *text);
 /* Whether WORD, up to a "=", is no long name, but the beginning of one. */
 bool options_table_abbreviates(const char *word);
 /*
- * The next word of a row's list: its start, and *LEN; NULL at the end.
- * Begin with the list and *LEN = 0.
+ * Move WORD, which begins zeroed, to the next word of LIST, which commas
+ * separate.  Returns false at the end.  LIST may be nullptr.
  */
-const char *options_table_next(const char *list, size_t *len);
+bool options_table_next(const char *list, struct span *word);
 /* How messages call the option: "--wait", or "-c", which has no word. */
 const char *options_table_name(enum options_id id);
 

@@ -1507,7 +1507,7 @@ no_option_is_written_like_another(void **state)
 		word = strtok(words_copy, ",");
 		for (; word != NULL; word = strtok(NULL, ","))
 			assert_int_equal(
-			    options_table_word(word, strlen(word)), id);
+			    options_table_word(span_of(word)), id);
 		/* --help has 80 columns. */
 		if (row->help != NULL)
 			assert_true(strlen(row->help) <= 50);

@@ -571,7 +571,7 @@ hint_option(const char *word)
 {
 	static char near[32];
 
-	return options_hint_any_option(word, near, sizeof(near));
+	return options_hint_option(word, NULL, true, near, sizeof(near));
 }
 
 TEST(an_option_is_suggested_if_it_is_near_but_never_its_opposite)

@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/text/number.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 int64_t
 number_parse(const char *text, size_t len, int64_t max)
 {
 	int64_t n = 0;
-	int digit;
 
 	for (size_t i = 0; i < len; i++) {
-		digit = text[i] - '0';
-		if (digit < 0 || digit > 9 || n > (max - digit) / 10)
+		int digit = text[i] - '0';
+
+		if (digit < 0 || digit > 9 || ckd_mul(&n, n, 10) ||
+		    ckd_add(&n, n, digit))
 			return -1;
-		n = 10 * n + digit;
 	}
-	/* If MAX has one digit, the division above lets a larger one pass. */
 	return len > 0 && n <= max ? n : -1;
 }
 

@@ -12,6 +12,9 @@
  * then.  Who must not wait at all polls stderr first.
  * Nor does a line raise a signal: not from a terminal with "stty tostop", a
  * pipe without a reader, or a file that has reached the limit of its size.
+ *
+ * A line of text needs no heap.  One of JSON does, and may end the process
+ * (base/error/memory.h).
  */
 #ifndef MESSAGE_H
 #define MESSAGE_H

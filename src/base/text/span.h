@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-/* Views of a text that is being parsed.  A span owns nothing, and has no NUL.
+/*
+ * A view of some bytes, which owns nothing and need not end with NUL.  If it
+ * contains a NUL, that counts as a byte of every SET, STOPS and ALLOWED.
  */
 #ifndef SPAN_H
 #define SPAN_H

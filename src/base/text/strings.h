@@ -9,8 +9,8 @@
 #include "base/text/span.h"
 
 struct strings {
-	char *
-	    *all; /* ends with nullptr, as argv does, once anything is added */
+	/* It ends with nullptr, as argv does, once anything is added. */
+	char **all;
 	size_t count;
 };
 

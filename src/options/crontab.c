@@ -117,10 +117,10 @@ static void
 put_option(struct text *out, const struct options *o, enum options_id id,
     const char *value)
 {
-	const char letter[] = { '-', options_letter(o, id), '\0' };
+	char letter[3];
 
 	text_format(out, "%s%s", out->len > 0 ? " " : "",
-	    letter[1] != '\0' ? letter : options_table_name(id));
+	    options_spelling(o, id, letter));
 	if (options_table[id].value != NULL)
 		text_format(out,
 		    strpbrk(value, BLANKS) != NULL ? " '%s'" : " %s", value);

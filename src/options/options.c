@@ -157,7 +157,9 @@ options_free(struct options *o)
 		options_file_free(&o->files[i]);
 	secret_free(o->urls);
 	text_free(&o->schedules);
-	options_repeat_free(&o->repeated);
+	text_free(&o->repeated.server);
+	text_free(&o->repeated.fallback);
+	text_free(&o->repeated.lock);
 	options_urls_free(o->servers, o->server_room);
 	free(o->servers);
 	options_urls_free(o->fallback_url, o->fallback_url != NULL);

@@ -69,8 +69,6 @@ const struct options_operands *options_operands(const struct options *o);
 bool options_flag(const struct options *o, enum options_id id);
 int64_t options_number(const struct options *o, enum options_id id);
 const char *options_text(const struct options *o, enum options_id id);
-/* The letter that it was written as; 0 if as a word. */
-char options_letter(const struct options *o, enum options_id id);
 /* Whether it is on the command line or in a file; on the command line. */
 bool options_given(const struct options *o, enum options_id id);
 bool options_given_here(const struct options *o, enum options_id id);

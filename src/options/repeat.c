@@ -50,11 +50,3 @@ options_repeat_gather(struct options *o)
 		add_url(&r->fallback, options_text(o, OPTION_FALLBACK));
 	}
 }
-
-void
-options_repeat_free(struct options_repeated *r)
-{
-	text_free(&r->server);
-	text_free(&r->fallback);
-	text_free(&r->lock);
-}

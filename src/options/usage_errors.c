@@ -7,14 +7,6 @@
 
 #define WORD_SIZE 32
 
-/* The option as it was written last. */
-static const char *
-spell(const struct options *o, enum options_id id, char letter[static 3])
-{
-	snprintf(letter, 3, "-%c", o->values[id].letter);
-	return letter[1] != '\0' ? letter : options_table_name(id);
-}
-
 int
 options_usage_unknown(struct options *o, const char *option, int len)
 {
@@ -75,15 +67,16 @@ options_usage_refused(struct options *o, enum options_id id)
 
 	if (id == OPTION_SHELL && o->form->operands != OPTIONS_COMMAND)
 		return options_usage_command(o);
-	return options_refuse(o, "option '%s' %s", spell(o, id, letter),
-	    options_table[id].refusal);
+	return options_refuse(o, "option '%s' %s",
+	    options_spelling(o, id, letter), options_table[id].refusal);
 }
 
 int
 options_usage_foreign(struct options *o, enum options_id id)
 {
 	char letter[3], near[WORD_SIZE];
-	const char *name = spell(o, id, letter), *form = o->form->name;
+	const char *name = options_spelling(o, id, letter);
+	const char *form = o->form->name;
 	bool is_long = name[1] == '-';
 
 	if (o->form->chosen_by == OPTIONS_BY_NUMBER)

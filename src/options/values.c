@@ -372,10 +372,12 @@ options_number(const struct options *o, enum options_id id)
 	return o->values[id].number;
 }
 
-char
-options_letter(const struct options *o, enum options_id id)
+const char *
+options_spelling(
+    const struct options *o, enum options_id id, char dst[static 3])
 {
-	return o->values[id].letter;
+	snprintf(dst, 3, "-%c", o->values[id].letter);
+	return dst[1] != '\0' ? dst : options_table_name(id);
 }
 
 const char *

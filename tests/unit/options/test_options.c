@@ -1249,8 +1249,10 @@ an_option_is_found_by_each_spelling_that_the_help_shows(void **state)
 	assert_false(options_table_abbreviates("wait=5"));
 	assert_false(options_table_abbreviates("ttls"));
 	assert_int_equal(PARSE("-t5", "--ttl=5", "--wait=1", "-w1", "n", "c"), 0);
-	assert_int_equal(options_letter(o, OPTION_TTL), 0);
-	assert_int_equal(options_letter(o, OPTION_WAIT), 'w');
+	assert_string_equal(
+	    options_spelling(o, OPTION_TTL, (char[3]){}), "--ttl");
+	assert_string_equal(
+	    options_spelling(o, OPTION_WAIT, (char[3]){}), "-w");
 }
 
 static void

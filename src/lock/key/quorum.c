@@ -270,7 +270,7 @@ blocked_by_outage(struct quorum_lock *p, const struct quorum_node *rival,
 		return result;
 	out->holder.unavailable = true;
 	(void)quorum_complain(&p->nodes, &out->failure);
-	failure_set(&out->failure, STATUS_UNAVAILABLE,
+	failure_set_caused(&out->failure, STATUS_UNAVAILABLE, out->failure.cause,
 	    "no majority: another client has the key on %d, and %s",
 	    count(p, QUORUM_OTHER), out->failure.text);
 	return result;

@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "lock/key/quorum.h"
+#include "redis/session/cluster.h"
+#include "redis/session/proxy.h"
 #include "redis/url/url.h"
 
 /* How long a release waits for the reply to a node's previous request. */
@@ -83,19 +85,6 @@ quorum_send(struct quorum_node *n, const struct key_request *request)
 	key_client_begin(&n->client, &own);
 }
 
-/* Whether only a node of a cluster sends the error that WHY quotes. */
-static bool
-is_cluster_error(const struct failure *why)
-{
-	static const char *const signs[] = { ": MOVED ", ": ASK ",
-		": CLUSTERDOWN ", "cluster mode" };
-
-	for (size_t i = 0; i < sizeof(signs) / sizeof(*signs); i++)
-		if (strstr(why->text, signs[i]) != NULL)
-			return true;
-	return false;
-}
-
 static void
 reject_cluster(struct quorum_node *n)
 {
@@ -153,7 +142,7 @@ receive(struct quorum_node *n)
 	n->refused = is_permanent(result) || n->last == KEY_WRONG_TYPE;
 	if (n->votes && result == RESULT_OK)
 		count_vote(n);
-	else if (n->votes && is_cluster_error(&n->why))
+	else if (n->votes && cluster_is_sender(&n->why))
 		reject_cluster(n);
 	else if (n->votes)
 		quorum_fail(n, result);
@@ -311,6 +300,7 @@ quorum_complain(struct quorum *q, struct failure *f)
 	struct text all = { 0 };
 	int failed = 0, permanent = 0, status = STATUS_UNAVAILABLE;
 	int gone = quorum_count(q, QUORUM_GONE);
+	enum failure_cause cause = FAILURE_OTHER;
 	bool refuse;
 
 	for (struct quorum_node *n = q->all; n < q->all + q->count; n++) {
@@ -326,10 +316,12 @@ quorum_complain(struct quorum *q, struct failure *f)
 		    &all, "%s%s", failed++ > 0 ? "; " : "", n->why.text);
 		if (refuse)
 			status = n->why.status;
+		if (proxy_suspected(&n->why))
+			cause = n->why.cause;
 	}
 	if (gone > 0 && q->request.operation != KEY_INSPECT)
 		text_format(&all, "; %d forgot the lock", gone);
-	failure_set(f, status, "%d of %d servers %s: %s", failed, q->count,
+	failure_set_caused(f, status, cause, "%d of %d servers %s: %s", failed, q->count,
 	    refuse	  ? "refuse"
 	    : failed == 1 ? "does not answer"
 			  : "do not answer",

@@ -339,9 +339,8 @@ TEST(one_server_has_one_vote_and_a_cluster_node_has_none)
 		{ .first = "[ok|||" HEX "]", .third = "[ok|||" HEX "]" },
 		{ .first = "[ok|||" ZEROS "]", .third = "[ok|||" ZEROS "]" },
 	};
-	static const char *const errors[] = { "s3: MOVED 1 a:1",
-		"s3: ASK 1 a:1", "s3: CLUSTERDOWN x",
-		"s3: not allowed in cluster mode" };
+	static const char *const errors[] = { "MOVED 1 a:1", "ASK 1 a:1",
+		"CLUSTERDOWN x", "ERR not allowed in cluster mode" };
 
 	for (size_t i = 0; i < COUNT(ids); i++) {
 		set_up("key_acquire", "yyy");

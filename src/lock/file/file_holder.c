@@ -17,6 +17,7 @@
 #include "base/time/deadline.h"
 #include "base/os/kernel.h"
 #include "base/os/proc.h"
+#include "base/text/strings.h"
 #include "base/text/text.h"
 #include "base/os/title.h"
 #include "lock/file/file_name.h"
@@ -196,13 +197,20 @@ find_device(const char *path, const struct stat *file)
 	return device;
 }
 
+/* The processes found so far, and the file that is being examined. */
+struct search {
+	struct file_holder *all;
+	size_t count;
+	const char *path;
+	struct stat file;
+};
+
 /*
  * "1: -> FLOCK  ADVISORY  WRITE 4711 08:01:1234 0 EOF", with an arrow if it
  * waits.
  */
 static bool
-parse(struct file_holder *h, const char *line, const char *path,
-    const struct stat *file)
+parse(const struct search *s, const char *line, struct file_holder *h)
 {
 	const char *at = strstr(line, "FLOCK ");
 	unsigned high, low;
@@ -211,8 +219,8 @@ parse(struct file_holder *h, const char *line, const char *path,
 	int pid;
 
 	if (at == NULL || sscanf(at, "FLOCK %*s %7s %d %x:%x:%llu", mode, &pid,
-	    &high, &low, &inode) != 5 || inode != file->st_ino ||
-	    makedev(high, low) != find_device(path, file))
+	    &high, &low, &inode) != 5 || inode != s->file.st_ino ||
+	    makedev(high, low) != find_device(s->path, &s->file))
 		return false;
 	*h = (struct file_holder){ .pid = pid,
 		.waits = strstr(line, "->") != NULL,
@@ -226,47 +234,46 @@ parse(struct file_holder *h, const char *line, const char *path,
  * skipped, is appended several times.
  */
 static void
-read_locks(struct text *t)
+read_locks(struct strings *lines)
 {
-	for (int pass = 0; pass == 0 || (pass < 5 && t->len > 2048); pass++)
-		append(t, "locks");
-	for (size_t i = 0; i < t->len; i++)
-		t->data[i] = t->data[i] == '\n' ? '\0' : t->data[i];
+	struct text t = {};
+
+	for (int pass = 0; pass == 0 || (pass < 5 && t.len > 2048); pass++)
+		append(&t, "locks");
+	strings_of_lines(lines, span_of(text_string(&t)));
+	text_free(&t);
 }
 
-/* Whether LOCKS has a line for FILE, which is at PATH, and the process PID. */
+/* Whether LOCKS has a line for the file and the process PID. */
 static bool
-is_listed(const struct text *locks, pid_t pid, const char *path,
-    const struct stat *file)
+is_listed(const struct search *s, const struct strings *locks, pid_t pid)
 {
 	struct file_holder one;
 
-	for (size_t at = 0; at < locks->len; at += strlen(locks->data + at) + 1)
-		if (parse(&one, locks->data + at, path, file) && one.pid == pid)
+	for (size_t i = 0; i < locks->count; i++)
+		if (parse(s, locks->all[i], &one) && one.pid == pid)
 			return true;
 	return false;
 }
 
 /*
  * A netflock that has ended since the list was read looks like another program.
- * So keep such entries of ALL, from FIRST on, only if they are still listed.
- * Returns the new count.
+ * So keep such entries, from FIRST on, only if they are still listed.
  */
-static size_t
-drop_released(struct file_holder *all, size_t first, size_t count,
-    const char *path, const struct stat *file)
+static void
+drop_released(struct search *s, size_t first)
 {
-	struct text locks = { 0 };
+	struct strings locks = {};
 	size_t kept = first;
 
-	for (size_t i = first; i < count; i++) {
-		if (!all[i].ours && locks.len == 0)
+	for (size_t i = first; i < s->count; i++) {
+		if (!s->all[i].ours && locks.count == 0)
 			read_locks(&locks);
-		if (all[i].ours || is_listed(&locks, all[i].pid, path, file))
-			all[kept++] = all[i];
+		if (s->all[i].ours || is_listed(s, &locks, s->all[i].pid))
+			s->all[kept++] = s->all[i];
 	}
-	text_free(&locks);
-	return kept;
+	strings_free(&locks);
+	s->count = kept;
 }
 
 /* Whether the call H has returned, and has left FILE to its keeper. */
@@ -277,36 +284,33 @@ is_left_to_keeper(const struct file_holder *h, const struct stat *file)
 	    file_openers_include(h->keeper, file);
 }
 
-/* Append ONE, which has the file PATH, to ALL unless it is there already. */
-static struct file_holder *
-add(struct file_holder *all, size_t *count, struct file_holder one,
-    const char *path, const struct stat *file)
+/* Add ONE, unless it has been found already. */
+static void
+add(struct search *s, struct file_holder one)
 {
-	for (size_t i = 0; i < *count; i++)
-		if (all[i].pid == one.pid && all[i].waits == one.waits)
-			return all;
-	read_process(&one, file);
+	for (size_t i = 0; i < s->count; i++)
+		if (s->all[i].pid == one.pid && s->all[i].waits == one.waits)
+			return;
+	read_process(&one, &s->file);
 	if (!one.waits)
-		read_signature(&one, path);
-	if (!is_left_to_keeper(&one, file))
+		read_signature(&one, s->path);
+	if (!is_left_to_keeper(&one, &s->file))
 		one.keeper = 0;
 	one.ours |= one.keeper != 0;
 	one.gone &= one.keeper == 0;
-	all = memory_grow(all, *count, sizeof(*all));
-	all[(*count)++] = one;
-	return all;
+	s->all = memory_grow(s->all, s->count, sizeof(one));
+	s->all[s->count++] = one;
 }
 
 /*
  * In a container, /proc/locks omits a lock whose process has exited.  gVisor has
  * no such list.
  */
-static struct file_holder *
-add_returned(struct file_holder *all, size_t *count, const char *path,
-    const struct stat *file)
+static void
+add_returned(struct search *s)
 {
 	static char names[4096]; /* the stack may be small */
-	ssize_t len = listxattr(path, names, sizeof(names));
+	ssize_t len = listxattr(s->path, names, sizeof(names));
 
 	for (const char *at = names; at < names + len; at += strlen(at) + 1) {
 		struct file_holder one = { .pid = 0 };
@@ -314,68 +318,65 @@ add_returned(struct file_holder *all, size_t *count, const char *path,
 		if (strncmp(at, ATTRIBUTE, strlen(ATTRIBUTE)) != 0)
 			continue;
 		one.pid = (pid_t)strtol(at + strlen(ATTRIBUTE), NULL, 10);
-		read_signature(&one, path);
-		if (is_left_to_keeper(&one, file) ||
+		read_signature(&one, s->path);
+		if (is_left_to_keeper(&one, &s->file) ||
 		    (!proc_exists("locks") &&
-		    file_openers_include(one.pid, file)))
-			all = add(all, count, one, path, file);
+		    file_openers_include(one.pid, &s->file)))
+			add(s, one);
 	}
-	return all;
 }
 
-/* Without /proc/locks, ALL has only the processes that have signed. */
-static struct file_holder *
-add_openers(struct file_holder *all, size_t *count, const char *path,
-    const struct stat *file)
+/* Without /proc/locks, only the processes that have signed were found. */
+static void
+add_openers(struct search *s)
 {
 	struct proc_listing pids;
 	struct file_holder one = { .pid = 0 };
-	struct file_openers_facts opener = { .excluded = *count > 0 &&
-	    all->ours && !all->waits && !all->shared };
+	struct file_openers_facts opener = { .excluded = s->count > 0 &&
+	    s->all->ours && !s->all->waits && !s->all->shared };
 	char name[PROC_NAME_SIZE];
 
 	if (!proc_list(&pids, "."))
-		return all;
-	while ((one.pid = file_openers_next(&pids, file)) != -1) {
+		return;
+	while ((one.pid = file_openers_next(&pids, &s->file)) != -1) {
 		bool known = false;
 
-		for (size_t i = 0; i < *count; i++)
-			known |= all[i].pid == one.pid || all[i].keeper == one.pid;
+		for (size_t i = 0; i < s->count; i++)
+			known |= s->all[i].pid == one.pid ||
+			    s->all[i].keeper == one.pid;
 		proc_name(one.pid, name);
 		opener.is_netflock = strcmp(name, PROCESS) == 0;
 		opener.has_threads = proc_stat(one.pid, PROC_THREADS) > 1;
 		one.waits = file_openers_is_waiter(&opener);
 		if (!known)
-			all = add(all, count, one, path, file);
+			add(s, one);
 	}
 	proc_end(&pids);
-	return all;
 }
 
 struct file_holder *
 file_holder_find(const struct file_names *names, size_t *count)
 {
-	struct file_holder *all = NULL, one;
-	struct text locks = { 0 };
-	struct stat file;
+	struct strings locks = {};
+	struct search s = {};
 
-	*count = 0;
 	read_locks(&locks);
 	for (int i = 0; i < names->count; i++) {
-		const char *path = names->paths[i];
-		size_t first = *count;
+		size_t first = s.count;
+		struct file_holder one;
 
-		if (stat(path, &file) == -1)
+		s.path = names->paths[i];
+		if (stat(s.path, &s.file) == -1)
 			continue;
-		for (size_t at = 0; at < locks.len;
-		     at += strlen(locks.data + at) + 1)
-			if (parse(&one, locks.data + at, path, &file))
-				all = add(all, count, one, path, &file);
-		*count = drop_released(all, first, *count, path, &file);
-		all = add_returned(all, count, path, &file);
+		for (size_t line = 0; line < locks.count; line++)
+			if (parse(&s, locks.all[line], &one))
+				add(&s, one);
+		drop_released(&s, first);
+		add_returned(&s);
 		if (!proc_exists("locks") && kernel_is_gvisor())
-			all = add_openers(all, count, path, &file);
+			add_openers(&s);
 	}
-	text_free(&locks);
-	return all;
+	strings_free(&locks);
+	*count = s.count;
+	return s.all;
 }

@@ -39,6 +39,7 @@ static struct {
 	int64_t from_ms;  /* before that they are not subscribed */
 	int64_t delay_ms; /* of their answers */
 	bool drops_pings; /* ours do not reach our own subscriptions */
+	bool pings;	  /* somebody sends one along with each of ours */
 } peers;
 
 static void
@@ -61,6 +62,8 @@ serve(const struct session_request *q, struct fake_rule *rule)
 			    ping.response, peers.answers[n], peers.delay_ms);
 	if (q->argv[1][0] != '\0' && !peers.drops_pings)
 		fake_publish(q->argv[0], q->argv[1], 0);
+	if (peers.pings)
+		fake_publish(q->argv[0], PING("x", ""), 0);
 	snprintf(count, sizeof(count), ":%d", n + fake_subscribers(q->argv[0]));
 	rule->reply = count;
 }
@@ -228,6 +231,50 @@ TEST(answers_get_longer_on_a_slow_network_and_late_ones_do_not_count)
 	assert_int_equal(elapsed_ms(), IO_MS);
 	assert_failure(&out.failure,
 	    "69: the subscription did not receive its test message");
+}
+
+TEST(a_signal_ends_any_request_and_leaving_undoes_it)
+{
+	static const char *const requests[] = { LOOK "(job) ''", "SUBSCRIBE",
+		LOOK "(job) {", "PUBLISH" };
+
+	for (size_t i = 0; i < COUNT(requests); i++) {
+		set_up(NULL);
+		peers.pings = true;
+		ON(requests[i], .interrupts = true, .delay_ms = HANGS);
+		open_lock();
+		lock->interrupt_fd = INTERRUPT_FD;
+		assert_run(LOCK_TRY, RESULT_INTERRUPTED);
+		assert_true(elapsed_ms() <= SETTLE_MS);
+		lock->interrupt_fd = -1;
+		assert_run(LOCK_LEAVE, RESULT_OK);
+		assert_int_equal(fake_subscribers("job"), 0);
+	}
+}
+
+TEST(an_answer_that_has_arrived_by_the_time_of_a_signal_counts)
+{
+	for (int late = 0; late < 2; late++) {
+		set_up(HOLDER);
+		peers.delay_ms = 50 + late;
+		fake.interrupt_at = AT(50);
+		open_lock();
+		lock->interrupt_fd = INTERRUPT_FD;
+		assert_run(LOCK_TRY, late ? RESULT_INTERRUPTED : RESULT_BUSY);
+	}
+}
+
+TEST(a_contender_with_one_subscription_adds_the_other_before_it_asks)
+{
+	set_up(NULL);
+	ON("SUBSCRIBE", .times = 1);
+	ON("SUBSCRIBE", .result = RESULT_RETRY, .times = 1);
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_RETRY);
+	assert_commands(LOOK " SUBSCRIBE SUBSCRIBE");
+	assert_run(LOCK_TRY, RESULT_OK);
+	assert_commands("SUBSCRIBE " LOOK);
+	assert_int_equal(fake_subscribers("job"), 2);
 }
 
 TEST(a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free)
@@ -722,6 +769,19 @@ TEST(status_shows_what_each_subscriber_answers)
 	}
 	assert_string_equal(fake_number_tokens(fake_last(LOOK)->text),
 	    LOOK "(job) " PING("#1", ",\"number\":1"));
+}
+
+TEST(status_lists_the_connections_only_if_the_server_is_full)
+{
+	for (int full = 0; full < 2; full++) {
+		set_up(HOLDER);
+		ON("SUBSCRIBE", .result = RESULT_RETRY,
+		    .why = full ? "OOM x" : "LOADING OOM x");
+		ON("CLIENT LIST", .reply = "id=2 name=netflock/z/job sub=2");
+		open_operator();
+		assert_non_null(strstr(
+		    inspect(), full ? "token=z id=netflock/z" : "69: LOADING"));
+	}
 }
 
 TEST(status_reports_a_failure_as_such)

@@ -86,7 +86,7 @@ output_print(
 	    run == failure	       ? "the latest failure"
 	    : run == latest(runs, ANY) ? "the latest run"
 				       : "an earlier run",
-	    run->status, (int)run->owner.host.len, run->owner.host.at,
+	    run->status, SPAN_ARGS(run->owner.host),
 	    print_time(ended, run->ended),
 	    failure != NULL && run != failure ? "; the last failure kept none"
 					      : "");

@@ -38,7 +38,7 @@ is_run_of(const struct snapshot *lock, const struct snapshot_holder *h,
 
 	/* Of several locks, the first one names the job. */
 	(void)snapshot_name(&h->names, &at, &job);
-	return h->due != -1 && cmd_equal(job, name);
+	return h->due != -1 && span_is(job, name);
 }
 
 /*

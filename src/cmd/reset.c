@@ -20,8 +20,8 @@ has_token(
     void *arg, const struct snapshot *lock, const struct snapshot_holder *h)
 {
 	(void)lock;
-	return cmd_equal(h->token, arg) ||
-	       (h->unproven && cmd_equal(h->id, arg));
+	return span_is(h->token, arg) ||
+	       (h->unproven && span_is(h->id, arg));
 }
 
 struct reset {

@@ -50,7 +50,7 @@ static bool
 has_token(const struct snapshot_holder *holder, const char *token)
 {
 	return holder->state != SNAPSHOT_BROKEN && !holder->partial &&
-	       cmd_equal(holder->token, token) && holder->id.len < TOKEN_ROOM;
+	       span_is(holder->token, token) && holder->id.len < TOKEN_ROOM;
 }
 
 static int

@@ -11,7 +11,6 @@
 #include "base/error/limits.h"
 #include "base/message.h"
 #include "base/owner.h"
-#include "base/text/span.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
 
@@ -40,12 +39,6 @@ cmd_advise_match(char dst[static ADVICE_SIZE], const struct connection *server,
 	advice_command(dst, server, text_string(&words), NULL);
 	text_free(&words);
 	return dst;
-}
-
-bool
-cmd_equal(struct span text, const char *string)
-{
-	return span_is((struct span){ text.at, text.len }, string);
 }
 
 bool
@@ -98,7 +91,7 @@ cmd_refuse_key(const char *name, struct span key,
 {
 	message_error(name, "key '%.*s' is a %.*s, not a %s of this version of "
 	    "netflock",
-	    (int)key.len, key.at, (int)type.len, type.at, what);
+	    SPAN_ARGS(key), SPAN_ARGS(type), what);
 	return STATUS_CONFIG;
 }
 

@@ -89,8 +89,6 @@ void cmd_warn_skipped(const size_t counts[static OPERATOR_SKIPS]);
 /* The call that resets the locks of SERVER that match GLOB.  Returns DST. */
 const char *cmd_advise_match(char dst[static ADVICE_SIZE],
     const struct connection *server, const char *glob);
-/* Whether TEXT, which a server sent, is STRING. */
-bool cmd_equal(struct span text, const char *string);
 /* Whether NAME is short enough for a lock, and BACKEND accepts it. */
 bool cmd_name_fits(const struct lock_backend *backend, const char *name);
 /* Whether NAME, if no lock is called so, stands for those that match. */

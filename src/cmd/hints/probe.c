@@ -31,7 +31,7 @@ is_in_chain(const struct probe *p, struct span text)
 		.want.chain = p->spec->caller.chain };
 	char token[TOKEN_ROOM];
 
-	snprintf(token, sizeof(token), "%.*s", (int)text.len, text.at);
+	snprintf(token, sizeof(token), "%.*s", SPAN_ARGS(text));
 	return text.len > 0 && lock_is_ancestor(&lock, token);
 }
 

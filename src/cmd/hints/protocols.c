@@ -44,7 +44,7 @@ read_key_lock(const char *key, struct span value)
 static bool
 has_sharers(const struct record *record)
 {
-	return memchr(record->shared.at, ',', record->shared.len) != NULL;
+	return span_has(record->shared, ',');
 }
 
 static struct stored_lock

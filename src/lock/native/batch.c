@@ -62,7 +62,7 @@ report_lock(
 	struct operator_walk *walk = b->walk;
 	bool job = b->server->summaries;
 	const char *key = job ? c->keys[PARTS_MAIN] : c->key;
-	struct span id = { key, strlen(key) };
+	struct span id = span_of(key);
 
 	if (!job && in->bad_key.len > 0)
 		id = in->bad_key;
@@ -318,7 +318,7 @@ look_at_channels(struct batch *b, struct failure *f)
 		struct span id = c->in.holders[0].id;
 
 		snprintf(c->channel, sizeof(c->channel), "%s:%.*s",
-		    c->keys[PARTS_MAIN], (int)id.len, id.at);
+		    c->keys[PARTS_MAIN], SPAN_ARGS(id));
 		*v++ = "PUBSUB";
 		*v++ = "NUMSUB";
 		*v++ = c->channel;

@@ -23,10 +23,8 @@ record_until(struct span *left, char end)
 	const char *at = memchr(left->at, end, left->len);
 	struct span taken = { left->at,
 		at != NULL ? (size_t)(at - left->at) : left->len };
-	size_t used = taken.len + (at != NULL);
 
-	left->at += used;
-	left->len -= used;
+	*left = span_from(*left, taken.len + 1);
 	return taken;
 }
 
@@ -35,7 +33,7 @@ record_take(char *dst, size_t size, struct span *left, char end)
 {
 	struct span field = record_until(left, end);
 
-	snprintf(dst, size, "%.*s", (int)field.len, field.at);
+	snprintf(dst, size, "%.*s", SPAN_ARGS(field));
 }
 
 int64_t
@@ -49,8 +47,7 @@ record_number(struct span *left)
 int64_t
 record_time(struct span *left)
 {
-	struct span word = record_until(left, ' ');
-	struct span digits = { word.at, word.len };
+	struct span digits = record_until(left, ' ');
 
 	(void)span_strip_suffix(&digits, ".0");
 	return number_parse(digits.at, digits.len, LIMIT_NUMBER);
@@ -103,8 +100,7 @@ take_notes(struct record *r, struct span *left)
 		struct span note = record_until(left, '\0');
 		char kind = note.len > 0 ? note.at[0] : '\0';
 
-		note.at += kind != '\0';
-		note.len -= kind != '\0';
+		note = span_from(note, 1);
 		if (kind == NOTE_RESET_BY) {
 			r->reset = true;
 			r->by = record_until(&note, '\n');
@@ -134,18 +130,15 @@ take_notes(struct record *r, struct span *left)
 		}
 	}
 	r->has_output = left->len > 0;
-	r->output = (struct span){ left->at + r->has_output,
-		left->len - r->has_output };
+	r->output = span_from(*left, 1);
 }
 
 static enum snapshot_kind
 as_kind(struct span text)
 {
-	char kind = text.len == 1 ? text.at[0] : 'c';
-
-	return kind == 's'   ? SNAPSHOT_SCRIPT
-	       : kind == 'l' ? SNAPSHOT_LEASE
-			     : SNAPSHOT_COMMAND;
+	if (span_is(text, "s"))
+		return SNAPSHOT_SCRIPT;
+	return span_is(text, "l") ? SNAPSHOT_LEASE : SNAPSHOT_COMMAND;
 }
 
 struct span
@@ -207,10 +200,9 @@ record_parse(struct record *r, struct span left)
 	r->ends = record_time(&left);
 	r->kept = record_time(&left);
 	r->shared = record_until(&left, ' ');
-	return edition.len == strlen(RECORD_EDITION) &&
-	       memcmp(edition.at, RECORD_EDITION, edition.len) == 0 &&
-	       r->state != '\0' && r->fence >= 0 && r->ends >= 0 &&
-	       r->kept >= 0 && record_parse_tail(r, left);
+	return span_is(edition, RECORD_EDITION) && r->state != '\0' &&
+	       r->fence >= 0 && r->ends >= 0 && r->kept >= 0 &&
+	       record_parse_tail(r, left);
 }
 
 bool
@@ -220,7 +212,7 @@ record_is_of_job(const struct record *r, const char *name)
 	size_t at = 0;
 
 	return !snapshot_name(&r->names, &at, &job) ||
-	       span_is((struct span){ job.at, job.len }, name);
+	       span_is(job, name);
 }
 
 bool
@@ -262,7 +254,7 @@ record_reset_by(char *dst, size_t size, struct span why)
 	dst[0] = '\0';
 	if (by.len > 0)
 		snprintf(dst, size, why.len > 0 ? " by %.*s (%.*s)" : " by %.*s",
-		    (int)by.len, by.at, (int)why.len, why.at);
+		    SPAN_ARGS(by), SPAN_ARGS(why));
 	return dst;
 }
 

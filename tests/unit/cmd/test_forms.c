@@ -203,18 +203,13 @@ TEST(a_name_is_surely_a_pattern_unless_it_looks_like_a_subscript)
 	assert_false(cmd_is_glob("a]{b}\\"));
 }
 
-TEST(names_and_tokens_are_compared_as_a_whole)
+TEST(names_are_compared_as_a_whole)
 {
-	const struct span token = { .at = "abc", .len = 2 };
-
 	assert_true(cmd_matches(NULL, "a\0b", 3));
 	assert_true(cmd_matches("*b", ".a/b", 4));
 	assert_false(cmd_matches("a", "a\0b", 3));
 	assert_false(cmd_matches("a", "A", 1));
 	assert_false(cmd_matches("a", "a/b", 3));
-	assert_true(cmd_equal(token, "ab"));
-	assert_false(cmd_equal(token, "abc"));
-	assert_false(cmd_equal(token, "a"));
 }
 
 TEST(a_name_fits_if_it_is_short_enough_and_its_protocol_takes_it)

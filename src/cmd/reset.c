@@ -242,8 +242,8 @@ cmd_reset(const struct options *o)
 		operator_find_aliases(&r->server, query.names, query.name_count);
 	} else {
 		status = selection_find(&jobs, &query);
-		reset.names = (const char *const *)jobs.names;
-		reset.name_count = jobs.count;
+		reset.names = (const char *const *)jobs.names.all;
+		reset.name_count = jobs.names.count;
 	}
 	if (status == STATUS_OK) {
 		r->server.token = query.token;

@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/text/strings.h"
 #include "base/text/text.h"
 #include "lock/operator.h"
 
@@ -54,7 +55,7 @@ struct revoke {
 	/* For revoke_wait(): name, token and id of each holder, each with a
 	 * NUL. */
 	struct text losers;
-	struct text uncounted; /* for revoke_count_waiters(); each with a NUL */
+	struct strings uncounted; /* for revoke_count_waiters() */
 	bool unstopped; /* a holder lost its lock, but its end cannot be seen */
 	/* Names of other locks that these holders lost, too; exact. */
 	struct seen *also_lost;

@@ -6,7 +6,7 @@
 
 #include "base/error/failure.h"
 #include "base/error/limits.h"
-#include "base/text/span.h"
+#include "base/text/strings.h"
 #include "cmd/call/cmd.h"
 #include "lock/backend.h"
 #include "lock/roster.h"
@@ -20,10 +20,10 @@ target_may_be_roster(const struct snapshot *lock)
 }
 
 void
-target_add_crontab(struct text *names, const struct snapshot *roster)
+target_add_crontab(struct strings *names, const struct snapshot *roster)
 {
-	text_add(names, roster->name, roster->name_len - 1);
-	text_add(names, "", 1);
+	strings_add_span(
+	    names, (struct span){ roster->name, roster->name_len - 1 });
 }
 
 bool

@@ -8,12 +8,12 @@
 struct failure;
 struct operator;
 struct snapshot;
-struct text;
+struct strings;
 
 /* A walk reports the roster of the crontab "shop" as the lock "shop/". */
 bool target_may_be_roster(const struct snapshot *lock);
-/* Append the name of that crontab, with its NUL, to NAMES. */
-void target_add_crontab(struct text *names, const struct snapshot *roster);
+/* Append the name of that crontab to NAMES. */
+void target_add_crontab(struct strings *names, const struct snapshot *roster);
 /* Whether PREFIX ends in a slash, and GLOB matches every name below it. */
 bool target_covers(const char *glob, const char *prefix);
 /*

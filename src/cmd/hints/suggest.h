@@ -15,6 +15,7 @@
 #ifndef SUGGEST_H
 #define SUGGEST_H
 
+#include "base/text/strings.h"
 #include "base/text/text.h"
 
 struct operator;
@@ -28,9 +29,8 @@ struct suggest {
 
 	bool on_terminal;
 	const struct query *query; /* NULL: nobody gets an answer */
-	struct text names;	   /* each ends with a NUL */
-	struct text free_names;	   /* the same */
-	struct text locks; /* the same, each after '+' if in use or '-' */
+	struct strings names, free_names;
+	struct text locks; /* each is '+' if in use or '-', a name, and NUL */
 };
 
 struct suggest suggest_begin(const struct query *q);

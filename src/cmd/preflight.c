@@ -7,7 +7,6 @@
 #include "base/text/programs.h"
 #include "cmd/call/cmd.h"
 #include "cmd/hints/probe.h"
-#include "cmd/print/print.h"
 #include "lock/snapshot.h"
 #include "options/hint.h"
 #include "run/job.h"
@@ -28,19 +27,6 @@ may_be_argument(const struct options_typed *typed, bool lacks_name)
 	return lacks_name || !programs_is_name(typed->argv[0]);
 }
 
-/* Whether H, a holder of LOCK, is a scheduled run of the job NAME. */
-static bool
-is_run_of(const struct snapshot *lock, const struct snapshot_holder *h,
-    const char *name)
-{
-	struct span job = AS_NAME(lock);
-	size_t at = 0;
-
-	/* Of several locks, the first one names the job. */
-	(void)snapshot_name(&h->names, &at, &job);
-	return h->due != -1 && span_is(job, name);
-}
-
 /*
  * Whether the holders of LOCK are no reason to defer the lookup of a scheduled
  * call.  If they leave room for it, it would claim its due time at once.  If it
@@ -56,9 +42,10 @@ can_ignore_holders(const struct job_spec *spec, const struct snapshot *lock)
 
 	for (size_t i = 0; i < lock->holder_count; i++) {
 		const struct snapshot_holder *h = &lock->holders[i];
+		struct span job = snapshot_job(&h->names, lock->name);
 
 		has_room &= h->limit == 0 || lock->holder_total < h->limit;
-		only_own_runs &= is_run_of(lock, h, spec->lock.name);
+		only_own_runs &= h->due != -1 && span_is(job, spec->lock.name);
 	}
 	return has_room || (only_own_runs && spec->waiting.nonblock);
 }

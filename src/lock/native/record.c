@@ -208,11 +208,7 @@ record_parse(struct record *r, struct span left)
 bool
 record_is_of_job(const struct record *r, const char *name)
 {
-	struct span job;
-	size_t at = 0;
-
-	return !snapshot_name(&r->names, &at, &job) ||
-	       span_is(job, name);
+	return span_is(snapshot_job(&r->names, name), name);
 }
 
 bool

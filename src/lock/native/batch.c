@@ -326,26 +326,20 @@ look_at_channels(struct batch *b, struct failure *f)
 	return many(b, &batch, f);
 }
 
-static void
-take_time(void *arg, size_t i, struct reply *reply)
-{
-	struct batch *b = arg;
-
-	(void)i;
-	b->now_ms = reply_time_us(reply) / 1000;
-	reply_free(reply);
-}
-
 /* The server's clock, which the instants in the texts are of. */
 static enum result
 ask_time(struct batch *b, struct failure *f)
 {
-	struct session_batch batch = {
-		.argc = 1, .count = 1, .each = take_time
-	};
+	static const char *const argv[] = { "TIME" };
+	struct session_request q = { .argc = 1, .argv = argv };
+	struct reply *reply;
 
-	b->argv[0] = "TIME";
-	return many(b, &batch, f);
+	b->server->deadline = deadline_now() + b->server->io_ns;
+	enum result result = walk_call(b->server, &q, &reply, f);
+
+	b->now_ms = reply_time_us(reply) / 1000;
+	reply_free(reply);
+	return result;
 }
 
 /* Plain commands cost the server a twentieth of what inspect.lua does. */

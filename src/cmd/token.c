@@ -26,18 +26,10 @@
 /* A server adds its clock to a lease, and the sum must fit into 63 bits. */
 #define LEASE_MAX_MS (INT64_MAX - 10 * CENTURY_MS)
 
-/* What renew is asked for. */
-struct extension {
-	int64_t ttl_ms;
-	bool ttl_given; /* on the command line */
-	int64_t add_ms; /* -1: none */
-};
-
 struct lookup {
+	const struct options *options;
 	struct query query;
 	const char *name, *token;
-	struct extension wanted;
-	bool fence; /* held prints it */
 	struct operator server;
 	struct snapshot lock;
 	const struct snapshot_holder *holder; /* with our token; NULL: none */
@@ -139,13 +131,9 @@ refuse(const struct lookup *l)
 static int
 look_up(const struct options *o, int (*act)(struct lookup *l))
 {
-	struct lookup l = { .query = query_of(o),
+	struct lookup l = { .options = o, .query = query_of(o),
 		.name = options_operands(o)->name,
-		.token = options_operands(o)->token,
-		.wanted = { .ttl_ms = options_lease(o)->ttl_ms,
-			.ttl_given = options_given_here(o, OPTION_TTL),
-			.add_ms = options_number(o, OPTION_ADD) },
-		.fence = options_flag(o, OPTION_FENCE) };
+		.token = options_operands(o)->token };
 	int status;
 
 	cmd_ignore_write_signals();
@@ -164,12 +152,16 @@ look_up(const struct options *o, int (*act)(struct lookup *l))
 
 /* How long it is to last from now on; by default as long as it was made for. */
 static int64_t
-wanted_ms(const struct extension *e, const struct snapshot_holder *holder)
+wanted_ms(const struct options *o, const struct snapshot_holder *holder)
 {
-	if (e->add_ms >= 0)
-		return e->add_ms +
-		    deadline_min(holder->lease_ms, LEASE_MAX_MS - e->add_ms);
-	return e->ttl_given || holder->ttl_ms < 0 ? e->ttl_ms : holder->ttl_ms;
+	int64_t add_ms = options_number(o, OPTION_ADD);
+
+	if (add_ms >= 0)
+		return add_ms +
+		    deadline_min(holder->lease_ms, LEASE_MAX_MS - add_ms);
+	if (options_given_here(o, OPTION_TTL) || holder->ttl_ms < 0)
+		return options_lease(o)->ttl_ms;
+	return holder->ttl_ms;
 }
 
 static int
@@ -177,14 +169,14 @@ renew(struct lookup *l)
 {
 	struct operator_extension extension = {
 		.name = l->name, .token = l->token, .id = l->id,
-		.once = l->wanted.add_ms >= 0
+		.once = options_number(l->options, OPTION_ADD) >= 0
 	};
 	struct failure f;
 
 	if (!is_held(l))
 		return refuse(l);
 	extension.fence = l->holder->fence;
-	extension.lease_ms = wanted_ms(&l->wanted, l->holder);
+	extension.lease_ms = wanted_ms(l->options, l->holder);
 	if (operator_extend(&l->server, &extension, &f) != RESULT_OK)
 		return cmd_fail(l->name, &f);
 	if (!extension.ours)
@@ -193,7 +185,7 @@ renew(struct lookup *l)
 	 * The caller must not count on a lease that it did not get.  A keeper's
 	 * lease is longer than its ttl anyway (rules.md: a margin).
 	 */
-	if (!l->wanted.ttl_given && l->wanted.add_ms < 0 &&
+	if (!options_given_here(l->options, OPTION_TTL) && !extension.once &&
 	    l->holder->kind != SNAPSHOT_COMMAND &&
 	    l->holder->kind != SNAPSHOT_SCRIPT &&
 	    l->holder->lease_ms > lease_with_slew_ms(extension.lease_ms))
@@ -258,7 +250,7 @@ held(struct lookup *l)
 			return status;
 	if (!is_held(l))
 		return refuse(l);
-	if (l->fence) {
+	if (options_flag(l->options, OPTION_FENCE)) {
 		text_format(&out, "%" PRId64 "\n", l->holder->fence);
 		print_out(&out, &status);
 		text_free(&out);

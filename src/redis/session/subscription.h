@@ -2,29 +2,17 @@
 /*
  * Pub/Sub on a session that is used for nothing else.
  *
- * Steps of use: subscription_begin(); subscription_step() until it is not
- * RESULT_PENDING; then subscription_receive() whenever session_watch() says so.
- * session_close() ends the subscription.
+ * Steps of use: a request of the kind SESSION_SUBSCRIBE (session.h); then
+ * subscription_receive() whenever session_watch() says so.  session_close()
+ * ends the subscription.
  */
 #ifndef SUBSCRIPTION_H
 #define SUBSCRIPTION_H
 
-#include <stddef.h>
-#include <stdint.h>
-
-#include "base/error/result.h"
-
-struct failure;
 struct session;
 
 /* Longer messages are truncated to this size, including the NUL. */
 #define SUBSCRIPTION_MESSAGE 4096
-
-/* CHANNELS must stay valid until subscription_step() has finished. */
-void subscription_begin(struct session *s, const char *const *channels,
-    size_t count, int64_t deadline);
-/* As session_step().  RESULT_OK: the server has confirmed the subscription. */
-enum result subscription_step(struct session *s, struct failure *f);
 
 /* Returns whether to go on with the next message. */
 typedef bool subscription_handler(void *arg, const char *message);

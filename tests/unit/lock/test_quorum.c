@@ -362,6 +362,21 @@ TEST(one_server_has_one_vote_and_a_cluster_node_has_none)
 	}
 }
 
+TEST(a_signal_ends_an_attempt_unless_the_votes_have_arrived)
+{
+	for (int hangs = 0; hangs < 2; hangs++) {
+		set_up("key_acquire", hangs ? "yhh" : "yyy");
+		open_lock();
+		lock->interrupt_fd = INTERRUPT_FD;
+		fake.interrupt_at = AT(0);
+		assert_run(LOCK_TRY, hangs ? RESULT_INTERRUPTED : RESULT_OK);
+		assert_int_equal(elapsed_ms(), 0);
+	}
+	lock->interrupt_fd = -1;
+	assert_run(LOCK_LEAVE, RESULT_OK);
+	assert_commands("key_acquire:123 key_release:1 goodbye:23");
+}
+
 TEST(the_servers_are_reached_if_a_majority_of_them_is)
 {
 	set_up("key_", "ydd");

@@ -331,7 +331,10 @@ follow_up_deadline(const struct quorum_lock *p)
 	return now + 2 * (now - p->nodes.sent) + GRACE;
 }
 
-/* Wait for those requests, at most UNTIL.  Returns RESULT, or INTERRUPTED. */
+/*
+ * Wait for those requests, at most UNTIL; once even for a goodbye alone, whose
+ * server may be about to reply.  Returns RESULT, or INTERRUPTED.
+ */
 static enum result
 follow_up(struct quorum_lock *p, int64_t until, enum result result)
 {
@@ -451,10 +454,10 @@ queue(struct quorum_lock *p, struct lock_outcome *out)
 		const struct quorum_node *rival =
 		    quorum_rival(&p->nodes, &votes);
 		const struct quorum_node *tracker = p->tracking.node;
-		bool untracked =
+		bool tracker_is_silent =
 		    tracker != nullptr && tracker->vote == QUORUM_SILENT;
 
-		if (votes >= p->nodes.majority && !(untracked && must_wait(p)))
+		if (votes >= p->nodes.majority && !(tracker_is_silent && must_wait(p)))
 			return blocked_by(p, rival, out);
 		if (count(p, QUORUM_GONE) >= p->nodes.majority || !must_wait(p))
 			return acquire(p, out);

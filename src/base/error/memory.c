@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/error/memory.h"
 
+#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,7 +27,9 @@ memory_need(void *pointer)
 		return pointer;
 	if (prepare_exit != nullptr)
 		prepare_exit();
-	(void)!write(STDERR_FILENO, line, sizeof(line) - 1);
+	/* A full pipe or a stopped terminal must not delay the exit. */
+	if (poll(&(struct pollfd){ STDERR_FILENO, POLLOUT, 0 }, 1, 0) == 1)
+		(void)!write(STDERR_FILENO, line, sizeof(line) - 1);
 	_exit(STATUS_OS);
 }
 

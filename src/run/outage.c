@@ -73,7 +73,7 @@ outage_keep_waiting(struct outage *state, const struct job *job, int64_t lasted,
 	else if (lasted >= SHORT_OUTAGE && is_redundant(state, job))
 		reason = "another call on this host keeps waiting";
 	if (reason != NULL)
-		failure_set(f, f->status, "%s; %s", f->text, reason);
+		failure_append(f, "; %s", reason);
 	return reason == NULL;
 }
 

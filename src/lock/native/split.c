@@ -17,7 +17,7 @@ split_begin(struct split *s, const struct session_request *whole, bool shared,
 	s->whole = *whole;
 	s->parts = shared ? sizeof(suffixes) / sizeof(*suffixes) : 1;
 	s->sent = 0;
-	return cluster_is_moving(f->text);
+	return cluster_slot_is_moving(f);
 }
 
 bool

@@ -456,9 +456,10 @@ TEST(each_way_of_giving_up_has_its_status_and_message)
 		t.verbose = r->verbose;
 		t.terminal = r->terminal;
 		t.results[0] = r->result;
-		t.outcomes[0] =
-		    (struct lock_outcome){ .failure = { STATUS_BUSY, "why" },
-			    .holder = { .name = name, ANN, SEEN(HELD) } };
+		t.outcomes[0] = (struct lock_outcome){
+			.failure = { .status = STATUS_BUSY, .text = "why" },
+			.holder = { .name = name, ANN, SEEN(HELD) }
+		};
 		if (r->cooling)
 			t.outcomes[0].holder.state = SNAPSHOT_COOLING;
 		if (r->expired) {
@@ -478,14 +479,18 @@ TEST(a_refusal_says_once_that_the_command_was_not_run)
 {
 	open_job();
 	assert_int_equal(
-	    getting_refuse(&t.job, &(struct failure){ 78, "why" }, " (do)"),
+	    getting_refuse(&t.job,
+		&(struct failure){ .status = 78, .text = "why" }, " (do)"),
 	    78);
 	check_transcript("78", "failed: why (do)" NOT_RUN);
 	assert_int_equal(t.facts.status, 78);
-	getting_refuse(&t.job, &(struct failure){ 126, "a" }, "");
-	getting_refuse(&t.job, &(struct failure){ 127, "b" }, "");
+	getting_refuse(
+	    &t.job, &(struct failure){ .status = 126, .text = "a" }, "");
+	getting_refuse(
+	    &t.job, &(struct failure){ .status = 127, .text = "b" }, "");
 	t.job.command.argv = NULL;
-	getting_refuse(&t.job, &(struct failure){ 78, "c" }, "");
+	getting_refuse(
+	    &t.job, &(struct failure){ .status = 78, .text = "c" }, "");
 	check_transcript("others", "failed: a\nfailed: b\nfailed: c");
 }
 
@@ -567,7 +572,8 @@ TEST(the_options_decide_how_long_the_call_waits)
 	}
 }
 
-#define UNREACHABLE { .failure = { STATUS_UNAVAILABLE, "down" } }
+#define UNREACHABLE \
+	{ .failure = { .status = STATUS_UNAVAILABLE, .text = "down" } }
 #define FALLING_BACK "fallback: down; falling back to 'db2'"
 #define UNLOCKED "unlocked: down; running the command WITHOUT THE LOCK"
 

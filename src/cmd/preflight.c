@@ -5,7 +5,6 @@
 
 #include "base/os/ampersand.h"
 #include "base/text/programs.h"
-#include "cmd/call/cmd.h"
 #include "cmd/hints/probe.h"
 #include "lock/snapshot.h"
 #include "options/hint.h"

@@ -19,7 +19,6 @@
 #include "base/message.h"
 #include "base/text/span.h"
 #include "base/text/utf8.h"
-#include "cmd/call/cmd.h"
 #include "cmd/print/print.h"
 #include "cmd/call/query.h"
 #include "cmd/status/listing.h"

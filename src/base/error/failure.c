@@ -18,21 +18,6 @@ write_text(struct failure *f, size_t at, const char *format, va_list args)
 }
 
 int
-failure_set(struct failure *f, int status, const char *format, ...)
-{
-	va_list args;
-
-	if (f == nullptr)
-		return -1;
-	va_start(args, format);
-	write_text(f, 0, format, args);
-	va_end(args);
-	f->status = status;
-	f->cause = FAILURE_OTHER;
-	return -1;
-}
-
-int
 failure_set_caused(struct failure *f, int status, enum failure_cause cause,
     const char *format, ...)
 {

@@ -54,17 +54,17 @@ struct failure {
 };
 
 /*
- * Set F's status and text, with FAILURE_OTHER.  F may be NULL.  A text too long
- * is cut.  Always returns -1, so that callers can "return failure_set(...)".
- * May format strings that are in F already.
+ * Set all of F, which may be NULL.  A text too long is cut.  Always returns -1,
+ * so that callers can return that.  May format strings that are in F already.
+ * A failure that quotes another one passes on its CAUSE.
  */
-int failure_set(struct failure *f, int status, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-/* The same for functions that return a result: its value is R. */
-#define failure_as(r, ...) (failure_set(__VA_ARGS__), (enum result)(r))
-/* The same with a CAUSE.  A failure that quotes another passes that one's on. */
 [[gnu::format(printf, 4, 5)]] int failure_set_caused(struct failure *f,
     int status, enum failure_cause cause, const char *format, ...);
+/* The same for a failure that no caller treats specially. */
+#define failure_set(f, status, ...) \
+	failure_set_caused(f, status, FAILURE_OTHER, __VA_ARGS__)
+/* The same for functions that return a result: its value is R. */
+#define failure_as(r, ...) (failure_set(__VA_ARGS__), (enum result)(r))
 /* Add to the text of F, which keeps its status and cause.  F may be NULL. */
 [[gnu::format(printf, 2, 3)]] void failure_append(
     struct failure *f, const char *format, ...);

@@ -245,13 +245,13 @@ stray_space(const char *password)
 
 /* The server's own words, and what to do about them. */
 static void
-repeat(const struct session *s, const char *text, char *dst, size_t size)
+repeat(const struct session *s, const char *text, enum failure_cause cause,
+    char *dst, size_t size)
 {
 	const struct password *file = s->settings.url->login.file;
 	const char *fault = stray_space(
 	    file != NULL ? file->current : s->settings.url->login.password);
 	const char *advice = reply_advice(text), *core;
-	enum failure_cause cause = reply_judge(text).cause;
 	char said[QUOTE_MAX + 8];
 	size_t len;
 
@@ -296,7 +296,7 @@ describe(const struct session *s, const char *text, enum session_topic topic,
 	char said[SAID_MAX];
 
 	if (!explain(s, d, said, sizeof(said)))
-		repeat(s, text, said, sizeof(said));
+		repeat(s, text, v.cause, said, sizeof(said));
 	if (refusal_is_cause(v.cause))
 		refusal_describe(f, v.status, endpoint, v.cause, said);
 	/* In redis://WORD@HOST, other clients take WORD for the password. */

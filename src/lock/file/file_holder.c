@@ -326,14 +326,17 @@ add_returned(struct search *s)
 	}
 }
 
-/* Without /proc/locks, only the processes that have signed were found. */
+/*
+ * Without /proc/locks, only the processes that have signed were found.  Any
+ * other opener counts as a holder, unless it cannot be one.
+ */
 static void
 add_openers(struct search *s)
 {
 	struct proc_listing pids;
 	struct file_holder one = { .pid = 0 };
-	struct file_openers_facts opener = { .excluded = s->count > 0 &&
-	    s->all->ours && !s->all->waits && !s->all->shared };
+	bool is_exclusive =
+	    s->count > 0 && s->all->ours && !s->all->waits && !s->all->shared;
 	char name[PROC_NAME_SIZE];
 
 	if (!proc_list(&pids, "."))
@@ -345,9 +348,9 @@ add_openers(struct search *s)
 			known |= s->all[i].pid == one.pid ||
 			    s->all[i].keeper == one.pid;
 		proc_name(one.pid, name);
-		opener.is_netflock = strcmp(name, PROCESS) == 0;
-		opener.has_threads = proc_stat(one.pid, PROC_THREADS) > 1;
-		one.waits = file_openers_is_waiter(&opener);
+		/* A netflock waits in a thread (file_wait.h). */
+		one.waits = is_exclusive || (strcmp(name, PROCESS) == 0 &&
+		    proc_stat(one.pid, PROC_THREADS) > 1);
 		if (!known)
 			add(s, one);
 	}

@@ -66,9 +66,3 @@ file_openers_next(struct proc_listing *all, const struct stat *file)
 			break;
 	return pid;
 }
-
-bool
-file_openers_is_waiter(const struct file_openers_facts *opener)
-{
-	return opener->excluded || (opener->is_netflock && opener->has_threads);
-}

@@ -24,14 +24,4 @@ bool file_openers_can_find_holders(void);
  */
 pid_t file_openers_next(struct proc_listing *all, const struct stat *file);
 
-/* An opener that has not recorded itself as a holder. */
-struct file_openers_facts {
-	bool excluded; /* another netflock holds the lock exclusively */
-	bool is_netflock;
-	bool has_threads; /* a netflock waits in a thread (file_wait.h) */
-};
-
-/* It counts as a holder unless it cannot be one. */
-bool file_openers_is_waiter(const struct file_openers_facts *opener);
-
 #endif

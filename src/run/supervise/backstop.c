@@ -94,6 +94,7 @@ backstop_examine(struct loop *l, struct plan_event *event, int64_t now)
 		else
 			examine_background_job(l, event);
 	}
+	event->out_of_memory = l->job.page->out_of_memory;
 	event->keeper = page_plan(l->job.page); /* last, so it is not older */
 }
 

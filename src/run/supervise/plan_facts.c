@@ -56,13 +56,44 @@ plan_interruption(const struct plan *p)
 							  : ENDING_INTERRUPTED;
 }
 
+bool
+plan_lingers(const struct plan *p)
+{
+	return p->stage == PLAN_LINGERING || p->returns_early;
+}
+
+bool
+plan_may_have_work(const struct plan *p)
+{
+	return ending_is_own(p->main_ending) && p->cause == PLAN_NO_CAUSE;
+}
+
+/* The front follows take_over(), and the keeper the loss of its lease. */
+enum ending
+plan_last_ending(const struct plan *p, bool front)
+{
+	bool warn_only = p->policy->warn_only;
+
+	if (p->stage >= PLAN_RELEASING || (warn_only && !p->policy->foreground))
+		return ENDING_NORMAL;
+	if (front)
+		return plan_lingers(p) && !p->front ? ENDING_NORMAL
+						    : ENDING_STOP_ALL;
+	if (plan_is_handed_back(p))
+		return ENDING_NORMAL;
+	if (p->stage == PLAN_LINGERING || ending_is_own(p->ending))
+		return plan_may_have_work(p) && !warn_only ? ENDING_INTERRUPTED
+							   : ENDING_NORMAL;
+	return fate_spares_daemons(p->ending) ? p->ending : ENDING_STOP_ALL;
+}
+
 static void
 judge_keeper_failure(const struct plan *p, struct plan_verdict *v)
 {
-	v->status = p->lock == PLAN_HELD && p->cause == PLAN_KEEPER_DIED
-			? STATUS_INTERNAL
-		    : p->ran ? STATUS_LOST
-			     : STATUS_UNAVAILABLE;
+	if (p->lock == PLAN_HELD && p->cause == PLAN_KEEPER_DIED)
+		v->status = p->out_of_memory ? STATUS_OS : STATUS_INTERNAL;
+	else
+		v->status = p->ran ? STATUS_LOST : STATUS_UNAVAILABLE;
 	if (p->started != 0 && p->policy->foreground)
 		v->run_status = v->status;
 	if (p->ran)

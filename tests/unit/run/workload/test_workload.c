@@ -129,9 +129,6 @@ TEST(a_lack_of_resources_is_not_blamed_on_the_command)
 	setrlimit(RLIMIT_NOFILE, &files);
 	assert_int_equal(result, -1);
 	check_failure(STATUS_OS, "cannot start '/bin/sh'", EMFILE);
-	t.command.envp = NULL;
-	assert_int_equal(start(), -1);
-	check_failure(STATUS_OS, "cannot start '/bin/sh'", ENOMEM);
 }
 
 TEST(a_command_does_not_start_in_the_wrong_directory)

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "base/message.h"
 #include "crontab/server/client.h"
 
@@ -12,21 +13,19 @@ void
 findings_add(struct findings *f, enum crontab_remark kind, unsigned line,
     const char *text)
 {
-	text_format(kind == CRONTAB_ERROR ? &f->errors : &f->local, "%u: %s%c",
-	    line, text, '\0');
+	strings_adopt(kind == CRONTAB_ERROR ? &f->errors : &f->local,
+	    memory_format("%u: %s", line, text));
 	f->hash = text_hash(f->hash + line, text, strlen(text));
 }
 
 static void
-print_list(const struct text *list, enum message_event event, const char *noun,
-    const char *path, size_t limit)
+print_list(const struct strings *list, enum message_event event,
+    const char *noun, const char *path, size_t limit)
 {
-	size_t count = 0;
+	size_t count = list->count;
 
-	for (size_t at = 0; at < list->len; at += strlen(list->data + at) + 1)
-		if (++count <= limit)
-			message_say(
-			    event, NULL, "%s:%s", path, list->data + at);
+	for (size_t i = 0; i < count && i < limit; i++)
+		message_say(event, NULL, "%s:%s", path, list->all[i]);
 	if (count > limit)
 		message_say(event, NULL,
 		    "%s: %zu more %s%s (--dry-run lists all)", path,
@@ -48,7 +47,8 @@ findings_print_once(const struct findings *f, struct client *client)
 	struct roster_request q = { .operation = ROSTER_FINDINGS,
 		.text = hash };
 
-	if (f->errors.len + f->local.len == 0 || client->roster.host_count == 0)
+	if (f->errors.count + f->local.count == 0 ||
+	    client->roster.host_count == 0)
 		return;
 	snprintf(hash, sizeof(hash), "%016" PRIx64, f->hash);
 	if (!client_notify(client, q) || !client->roster.stale)
@@ -58,7 +58,7 @@ findings_print_once(const struct findings *f, struct client *client)
 void
 findings_free(struct findings *f)
 {
-	text_free(&f->errors);
-	text_free(&f->local);
+	strings_free(&f->errors);
+	strings_free(&f->local);
 	f->hash = 0;
 }

@@ -9,6 +9,7 @@
 #ifndef CRONTAB_FINDINGS_H
 #define CRONTAB_FINDINGS_H
 
+#include "base/text/strings.h"
 #include "crontab/parse/crontab.h"
 
 struct client;
@@ -17,7 +18,7 @@ struct client;
 #define FINDINGS_MAX 20
 
 struct findings {
-	struct text errors, local; /* "LINE: CAUSE", each with a NUL */
+	struct strings errors, local; /* "LINE: CAUSE" */
 	uint64_t hash; /* findings with the same one need not be repeated */
 };
 

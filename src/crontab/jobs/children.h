@@ -11,6 +11,7 @@
 #define CRONTAB_CHILDREN_H
 
 #include "base/os/signals.h"
+#include "base/text/strings.h"
 #include "crontab/jobs/output.h"
 #include "crontab/jobs/start.h"
 #include "crontab/plan/planner.h"
@@ -22,8 +23,7 @@
 
 /* The locks of a child, which outlives the crontab that it was started from. */
 struct children_run {
-	const char *name; /* "shop/backup"; those of --with follow its NUL */
-	size_t name_count;
+	struct strings locks; /* "shop/backup", and then those of --with */
 	bool shared;
 };
 

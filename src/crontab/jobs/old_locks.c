@@ -2,29 +2,17 @@
 #include "crontab/jobs/old_locks.h"
 
 #include <stdio.h>
-#include <string.h>
-
-static bool
-has_name(const struct lock_request *lock, const char *name)
-{
-	for (size_t i = 0; i < lock->with_count; i++)
-		if (strcmp(lock->with[i], name) == 0)
-			return true;
-	return strcmp(lock->name, name) == 0;
-}
 
 /* Slots count as exclusive, since the new server would grant all of them. */
 static bool
 excludes(const struct children_run *run, const struct lock_request *wanted)
 {
-	const char *name = run->name;
-
 	if (run->shared && wanted->limit == 0)
 		return false;
-	for (size_t i = 0; i < run->name_count; i++, name += strlen(name) + 1)
-		if (has_name(wanted, name))
+	for (size_t i = 0; i < wanted->with_count; i++)
+		if (strings_has(&run->locks, wanted->with[i]))
 			return true;
-	return false;
+	return strings_has(&run->locks, wanted->name);
 }
 
 const char *
@@ -40,6 +28,6 @@ old_locks_find_rival(const struct children *c, const struct crontab_call *call,
 	wanted.name = name;
 	while ((run = children_next_former(&cursor)) != NULL)
 		if (excludes(run, &wanted))
-			return run->name;
+			return run->locks.all[0];
 	return NULL;
 }

@@ -263,24 +263,31 @@ put_variables(struct text *head, const struct mail_source *s, const char *user)
 
 /* Blanks separate addresses too, except in "Name <address>". */
 static int
-fill_arguments(struct mail *m, const char *from, struct failure *f)
+fill_arguments(struct strings *argv, const char *from, const char *recipients,
+    struct failure *f)
 {
-	const char **next = mempcpy(m->argv, options, sizeof(options));
-	char *rest = m->recipients, *to;
-	const char *separators = strpbrk(rest, "<(") != NULL ? "," : SEPARATORS;
+	const char *separators =
+	    strpbrk(recipients, "<(") != nullptr ? "," : SEPARATORS;
 
-	if (from != NULL && strchr(from, ' ') == NULL) {
-		*next++ = "-f";
-		*next++ = from;
+	for (size_t i = 0; i < sizeof(options) / sizeof(*options); i++)
+		strings_add(argv, options[i]);
+	if (from != nullptr && strchr(from, ' ') == nullptr) {
+		strings_add(argv, "-f");
+		strings_add(argv, from);
 	}
-	while ((to = strsep(&rest, separators)) != NULL) {
-		to += strspn(to, " \t");
-		if (!route_is_recipient(span_of(to)))
+	for (struct span rest = span_of(recipients); rest.len > 0;
+	    rest = span_from(rest, 1)) {
+		struct span word =
+		    span_trim_start(span_until(rest, separators, &rest), " \t");
+
+		if (!route_is_recipient(word))
 			continue;
+		strings_add_span(argv, word);
+		const char *to = argv->all[argv->count - 1];
+
 		if (!is_address(to))
 			return failure_set(f, STATUS_CONFIG,
 			    "'%s' in MAILTO is not an address", to);
-		*next++ = to;
 	}
 	return 0;
 }
@@ -322,10 +329,7 @@ mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
 	if (from != NULL && (!is_address(from) || !is_foldable(from)))
 		from = NULL;
 	*m = (struct mail){ .program = find_program(s),
-		.argv = memory_zeroed(
-		    1, sizeof(options) + (strlen(to) + 3) * sizeof(*m->argv)),
 		.envp = make_environment(s),
-		.recipients = memory_need(strdup(to)),
 		.encoding = mail_encoding(s) };
 	if (m->encoding == ENCODING_NONE && quoted_is_needed(body))
 		m->encoding = ENCODING_QUOTED;
@@ -339,15 +343,14 @@ mail_prepare(struct mail *m, const struct mail_source *s, struct span body,
 	text_put(&m->head, "\n");
 	if (m->program == NULL)
 		return failure_set(f, STATUS_OS, "sendmail has been removed");
-	return fill_arguments(m, from, f);
+	return fill_arguments(&m->argv, from, to, f);
 }
 
 void
 mail_free(struct mail *m)
 {
 	free(m->program);
-	free(m->argv);
+	strings_free(&m->argv);
 	free(m->envp);
-	free(m->recipients);
 	text_free(&m->head);
 }

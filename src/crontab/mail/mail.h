@@ -9,6 +9,7 @@
 #define CRONTAB_MAIL_H
 
 #include "base/text/span.h"
+#include "base/text/strings.h"
 #include "base/text/text.h"
 #include "crontab/mail/encoding.h"
 #include "crontab/mail/route.h"
@@ -27,9 +28,8 @@ struct mail_source {
 
 struct mail {
 	char *program;
-	const char **argv;
+	struct strings argv;
 	char **envp;
-	char *recipients;	/* argv points into this */
 	struct text head;	/* with its empty line */
 	enum encoding encoding; /* which the body still needs */
 };

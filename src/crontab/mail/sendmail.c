@@ -59,7 +59,7 @@ spawn(struct sendmail *s, const struct mail *m)
 	posix_spawn_file_actions_adddup2(&files, s->output[1], STDOUT_FILENO);
 	posix_spawn_file_actions_adddup2(&files, s->output[1], STDERR_FILENO);
 	while ((error = posix_spawn(&s->pid, m->program, &files, &attributes,
-		    (char **)(uintptr_t)m->argv, m->envp)) == EAGAIN &&
+		    m->argv.all, m->envp)) == EAGAIN &&
 	       has_time(s))
 		poll(NULL, 0, POLL_MS);
 	posix_spawn_file_actions_destroy(&files);

@@ -9,8 +9,7 @@
 #ifndef CRONTAB_USER_H
 #define CRONTAB_USER_H
 
-#include "base/text/span.h"
-#include "base/text/text.h"
+#include "base/text/strings.h"
 
 struct failure;
 
@@ -19,7 +18,7 @@ struct users {
 	bool thorough;	   /* report the doubtful cases, which takes time */
 	bool has_fields;   /* an earlier line has a user field */
 	bool loaded;
-	struct text own, others; /* names, each between blanks */
+	struct strings own, others; /* the names of the caller, and the rest */
 };
 
 enum user_field {

@@ -2,9 +2,9 @@
 #include "lock/native/enlist.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
+#include "base/error/memory.h"
 #include "lock/native/netflock.h"
 #include "lock/roster.h"
 #include "lock/roster_jobs.h"
@@ -18,9 +18,8 @@ struct requests {
 	struct operator *server;
 	struct roster_job *jobs[BATCH];
 	size_t count;
-	size_t offset;	   /* of the first job that send_here() has sent */
-	struct text words; /* each ends with a NUL */
-	const char *argv[WORDS * BATCH];
+	size_t offset;	      /* of the first job that send_here() has sent */
+	struct strings words; /* of all those requests */
 };
 
 static void
@@ -48,6 +47,7 @@ add_request(struct requests *batch, const char *prefix,
 		.one_host = job->one_host,
 		.host = jobs->host,
 		.programs = "" };
+	struct strings *words = &batch->words;
 	char argument[CLAIM_ARGUMENT];
 	struct schedule s;
 
@@ -56,11 +56,13 @@ add_request(struct requests *batch, const char *prefix,
 		call.schedule = &s;
 	}
 	claim_format(argument, &call);
-	text_format(&batch->words, "%s:{%s/%s}%c%s%c%s%c", prefix, roster->name,
-	    job->name, '\0', actions[job->action], '\0', argument, '\0');
-	text_format(&batch->words, "%" PRId64 "%c%" PRId64 "%c%s%c",
-	    jobs->minute, '\0', roster->revision, '\0', text_string(text),
-	    '\0');
+	strings_adopt(words,
+	    memory_format("%s:{%s/%s}", prefix, roster->name, job->name));
+	strings_add(words, actions[job->action]);
+	strings_add(words, argument);
+	strings_adopt(words, memory_format("%" PRId64, jobs->minute));
+	strings_adopt(words, memory_format("%" PRId64, roster->revision));
+	strings_add(words, text_string(text));
 	batch->jobs[batch->count++] = job;
 }
 
@@ -74,21 +76,14 @@ is_pending(const struct roster_job *job)
 static void
 fill(struct requests *batch, const char *prefix, struct roster_jobs *jobs)
 {
-	const char *word;
-
 	batch->count = 0;
-	text_empty(&batch->words);
+	strings_free(&batch->words);
 	for (size_t i = 0; i < jobs->count && batch->count < BATCH; i++) {
 		struct roster_job *job =
 		    &jobs->all[(jobs->next + i) % jobs->count];
 
 		if (is_pending(job))
 			add_request(batch, prefix, jobs, job);
-	}
-	word = batch->words.data;
-	for (size_t i = 0; i < WORDS * batch->count; i++) {
-		batch->argv[i] = word;
-		word += strlen(word) + 1;
 	}
 }
 
@@ -137,7 +132,7 @@ send_here(
 		.script = &script_enlist,
 		.nkeys = 1,
 		.argc = WORDS,
-		.argv = batch->argv + WORDS * offset,
+		.argv = (const char *const *)batch->words.all + WORDS * offset,
 		.count = count,
 		.each = take_reply,
 		.arg = batch };
@@ -160,7 +155,7 @@ send_first(struct requests *batch, struct failure *f)
 	struct session_request q = { .script = &script_enlist,
 		.nkeys = 1,
 		.argc = WORDS,
-		.argv = batch->argv };
+		.argv = (const char *const *)batch->words.all };
 	struct reply *reply;
 	enum result result;
 
@@ -215,7 +210,7 @@ send_pending(struct operator *a, struct roster_jobs *jobs, struct failure *f)
 			operator_renew_patience(a);
 		}
 	}
-	text_free(&batch.words);
+	strings_free(&batch.words);
 	return result;
 }
 

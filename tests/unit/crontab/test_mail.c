@@ -68,7 +68,7 @@ prepare(const char *command)
 }
 
 static const char *
-join(const char *const *words)
+join(char *const *words)
 {
 	text_empty(&found);
 	for (; *words != NULL; words++)
@@ -105,7 +105,7 @@ TEST(commas_and_blanks_separate_recipients)
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		set("MAILTO", rows[i].to);
 		assert_int_equal(prepare("work"), 0);
-		assert_string_equal(join(mail.argv + 5), rows[i].arguments);
+		assert_string_equal(join(mail.argv.all + 5), rows[i].arguments);
 	}
 	for (size_t i = 0; i < COUNT(refused); i++) {
 		set("MAILTO", refused[i]);
@@ -143,7 +143,7 @@ TEST(only_a_bare_address_becomes_the_envelope_sender)
 		set("MAILFROM", rows[i].from);
 		assert_int_equal(prepare("work"), 0);
 		assert_header(rows[i].header);
-		assert_string_equal(join(mail.argv + 5), rows[i].arguments);
+		assert_string_equal(join(mail.argv.all + 5), rows[i].arguments);
 	}
 }
 
@@ -201,7 +201,7 @@ TEST(a_long_header_is_folded_or_else_replaced)
 		assert_int_equal(prepare("work"), 0);
 		assert_header(rows[i].header);
 	}
-	assert_string_not_equal(mail.argv[5], "-f");
+	assert_string_not_equal(mail.argv.all[5], "-f");
 }
 
 #define X10 "xxxxxxxxxx"
@@ -237,14 +237,12 @@ TEST(sendmail_gets_the_environment_of_the_job_without_the_password)
 	setenv("A", "caller", 1);
 	setenv("REDISCLI_AUTH", "secret", 1);
 	assert_int_equal(prepare("work"), 0);
-	assert_string_equal(join((const char *const *)mail.envp),
-	    "[MAILTO_OTHER=nobody][A=caller]");
+	assert_string_equal(join(mail.envp), "[MAILTO_OTHER=nobody][A=caller]");
 	assert_null(strstr(mail.head.data, "MAILTO"));
 	set("A", "old");
 	set("A", "job");
 	assert_int_equal(prepare("work"), 0);
-	assert_string_equal(join((const char *const *)mail.envp),
-	    "[A=job][MAILTO_OTHER=nobody]");
+	assert_string_equal(join(mail.envp), "[A=job][MAILTO_OTHER=nobody]");
 }
 
 TEST(the_path_of_the_caller_comes_before_that_of_the_job)

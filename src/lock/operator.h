@@ -69,8 +69,7 @@ struct operator {
 #define OPERATOR_REPLY_CAP ((size_t)4 * 1024 * 1024)
 
 /* Asks nobody yet. */
-int operator_open(struct operator *a, const struct session_settings *settings,
-    struct failure *f);
+void operator_open(struct operator *a, const struct session_settings *settings);
 void operator_close(struct operator *a);
 /*
  * From now on, to inspect, recall, reset or extend one of NAMES includes its
@@ -240,7 +239,7 @@ enum result operator_list(
 struct lock_operator {
 	bool pipelines; /* inspect, and what else is queued, use pipeline.h */
 	/* If it needs more than the one session. */
-	int (*open)(struct operator *, const struct session_settings *);
+	void (*open)(struct operator *, const struct session_settings *);
 	void (*close)(struct operator *);
 	enum result (*inspect)(struct operator *, const char *name, int waiters,
 	    struct snapshot *, struct failure *);

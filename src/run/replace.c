@@ -97,11 +97,8 @@ is_claimed(const struct snapshot *in, const struct lock_request *want)
 	if (want->schedule == NULL || want->rerun)
 		return false;
 	for (size_t i = 0; i < in->holder_count; i++) {
-		struct span job = { in->name, in->name_len };
-		size_t at = 0;
+		struct span job = snapshot_job(&in->holders[i].names, in->name);
 
-		/* Of several locks, the first one names the job. */
-		(void)snapshot_name(&in->holders[i].names, &at, &job);
 		if (in->holders[i].due >= want->due_ms &&
 		    span_is(job, want->name))
 			return true;
@@ -232,7 +229,7 @@ replace_holders(const struct job *job, bool again, struct failure *f)
 		.again = again,
 	};
 
-	operator_open(&p.server, &settings, &why);
+	operator_open(&p.server, &settings);
 	operator_interrupt(&p.server, job->signals.fd);
 	result = take(&p, want->name, &why);
 	for (size_t i = 0; i < want->with_count && result == RESULT_OK; i++)

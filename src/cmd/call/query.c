@@ -43,5 +43,5 @@ query_open(struct operator *server, const struct query *q)
 	settings.globs = q->globs;
 	*server = (struct operator){ .backend = q->server->backend,
 		.signal_ms = q->signal_ms };
-	operator_open(server, &settings, nullptr);
+	operator_open(server, &settings);
 }

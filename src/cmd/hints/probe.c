@@ -64,7 +64,7 @@ open_server(const struct probe *p, struct operator *server)
 	settings.name = p->name;
 	settings.connect_ns = p->limit_ms * DEADLINE_MS;
 	settings.lookup_ns = 0;
-	operator_open(server, &settings, nullptr);
+	operator_open(server, &settings);
 	operator_interrupt(server, p->interrupt_fd);
 }
 

@@ -50,7 +50,7 @@ open_server(struct client *client)
 	    deadline_now() - client->began + HEARTBEAT_MS * DEADLINE_MS;
 	client->server =
 	    (struct operator){ .backend = defaults->server.backend };
-	(void)operator_open(&client->server, &settings, NULL);
+	operator_open(&client->server, &settings);
 	operator_interrupt(&client->server, client->interrupt_fd);
 }
 

@@ -13,7 +13,7 @@
 /* For quorum_must_wait(). */
 #define GRACE (250 * DEADLINE_MS)
 
-int
+void
 quorum_operator_open(struct operator* a, const struct session_settings *s)
 {
 	struct quorum *q = a->state = memory_zeroed(1, sizeof(*q));
@@ -21,7 +21,6 @@ quorum_operator_open(struct operator* a, const struct session_settings *s)
 	quorum_open(q, s);
 	for (int i = 0; i < q->count; i++)
 		session_cap(q->all[i].client.session, OPERATOR_REPLY_CAP);
-	return 0;
 }
 
 void quorum_operator_close(struct operator* a)

@@ -20,7 +20,7 @@ struct session_settings;
 struct snapshot;
 
 /* Make A's state a struct quorum, which A owns. */
-int quorum_operator_open(struct operator* a, const struct session_settings *s);
+void quorum_operator_open(struct operator* a, const struct session_settings *s);
 void quorum_operator_close(struct operator* a);
 
 /*

@@ -118,7 +118,7 @@ open_operator(void)
 {
 	admin.backend = want.backend;
 	admin.signal_ms = 700;
-	assert_int_equal(operator_open(&admin, &fixture_settings, NULL), 0);
+	operator_open(&admin, &fixture_settings);
 	operator_interrupt(&admin, INTERRUPT_FD);
 	admin.deadline = deadline_after_ms(IO_MS);
 	why = (struct failure){ .status = 0 };

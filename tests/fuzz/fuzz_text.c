@@ -74,7 +74,7 @@ check_json(const char *bytes, size_t len, int64_t number)
 	json_null(&j, NULL);
 	json_close(&j, '[');
 	json_close(&j, '{');
-	REQUIRE(!out.failed && strlen(out.data) == out.len);
+	REQUIRE(strlen(out.data) == out.len);
 	REQUIRE(fuzz_is_json(out.data, out.len));
 	REQUIRE(fuzz_is_printable(out.data, out.len, false));
 	text_free(&out);

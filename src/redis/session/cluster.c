@@ -34,14 +34,6 @@ cluster_redirect(struct locator *locator, const char *text)
 }
 
 bool
-cluster_is_moving(const char *text)
-{
-	return strstr(text, "TRYAGAIN ") != NULL ||
-	       strstr(text, "non local key") != NULL ||
-	       strstr(text, "during rehashing") != NULL;
-}
-
-bool
 cluster_slot_is_moving(const struct failure *f)
 {
 	return f->cause == FAILURE_SLOT_MOVING ||

@@ -21,8 +21,6 @@ struct cluster_target {
 bool cluster_parse_redirect(const char *text, struct cluster_target *to);
 /* Go where the error TEXT sends us.  False if it is no such one, or odd. */
 bool cluster_redirect(struct locator *locator, const char *text);
-/* Whether TEXT quotes an error about keys in a slot that is being moved. */
-bool cluster_is_moving(const char *text);
 /* Whether F is about keys in a slot that is being moved. */
 bool cluster_slot_is_moving(const struct failure *f);
 /* Whether F shows that a server that should stand alone is in a cluster. */

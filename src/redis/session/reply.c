@@ -197,13 +197,6 @@ reply_time_us(const struct reply *r)
 	return seconds * 1000000 + rest;
 }
 
-bool
-reply_is_error(const struct reply *r, const char *prefix)
-{
-	return reply_kind(r) == REPLY_ERROR &&
-	       strncmp(reply_text(r), prefix, strlen(prefix)) == 0;
-}
-
 const char *
 reply_word(const struct reply *r)
 {

@@ -42,8 +42,6 @@ int64_t reply_integer(const struct reply *r, int64_t otherwise);
 int64_t reply_number(const struct reply *r);
 /* The microseconds since 1970 in the reply to TIME, or -1. */
 int64_t reply_time_us(const struct reply *r);
-/* Whether R is an error that begins with PREFIX. */
-bool reply_is_error(const struct reply *r, const char *prefix);
 
 /* Value of FIELD in the reply {field, value, ...} to HELLO, or "". */
 const char *reply_hello(const struct reply *r, const char *field);

@@ -338,6 +338,15 @@ history_life() {
 	assert_said lacks user=nf-run what=SELECT rule=+select
 }
 
+@test "a lock that is called like a server's error is refused like any other" {
+	grant nf-run
+	for lock in CROSSSLOT TRYAGAIN OOM; do
+		run --separate-stderr as nf-run --prefix jobs "$lock" -- true
+		assert_status 77
+		assert_said lacks user=nf-run what=@keys-of-lock rule="'~jobs:{$lock}*'"
+	done
+}
+
 # What stands between the parentheses of a refusal, pasted into a shell; there is no file to save it to here.
 paste_advice() {
 	redis-cli() { command $R "$@"; }

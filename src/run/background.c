@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/error/failure.h"
+#include "base/error/memory.h"
 #include "base/message.h"
 #include "base/os/descriptors.h"
 #include "base/os/proc.h"
@@ -19,6 +20,16 @@
 #include "run/supervise/printer.h"
 #include "run/workload/script_stderr.h"
 
+static struct page *own_page;
+
+/* Until shortage_begin().  The caller reports it, because it has the stderr. */
+[[noreturn]] static void
+note_shortage(void)
+{
+	own_page->out_of_memory = true;
+	_exit(STATUS_OS);
+}
+
 /* In the child.  If there is no keeper to say that it is ready we say why. */
 [[noreturn]] static void
 keep(struct job *job)
@@ -27,6 +38,8 @@ keep(struct job *job)
 
 	if (job->detached && fork() != 0)
 		_exit(STATUS_OK);
+	own_page = job->page;
+	memory_before_exit(note_shortage);
 	lineage_leave();
 	/* Or we would keep a file system from being unmounted. */
 	if (chdir("/") == -1 || signals_reopen(&job->signals, 0) == -1)
@@ -76,8 +89,8 @@ hear(struct job *job, struct failure *f)
 		return failure_set(f, STATUS_UNAVAILABLE,
 		    "the lock's keeper process did not start");
 	if (n != (ssize_t)sizeof(*f))
-		return failure_set(f, STATUS_OS,
-		    "the lock's keeper process was killed");
+		return failure_set(f, STATUS_OS, "the lock's keeper process %s",
+		    job->page->out_of_memory ? "ran out of memory" : "was killed");
 	return f->status == 0 ? 0 : -1;
 }
 

@@ -70,6 +70,14 @@ has_other_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 	[ ! -e ran ]
 }
 
+@test "a script's front without memory for its start: the call says so with 71, and releases the lock" {
+	short_of_memory forked
+	run --separate-stderr "${SHIM[@]}" "$NETFLOCK" acquire --pid $$ "$lock" 3>&- 4>&-
+	assert_status 71
+	assert_stderr_matches "^netflock: $lock: the lock's keeper process ran out of memory$"
+	assert_free
+}
+
 # sweep COMMAND...: let the heap end after each number of allocations, until COMMAND has had enough for some time.
 sweep() {
 	local count successes=0

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* The rows "scale": thousands who wait for one lock, and many locks at a time.  All are in this process, and speak as netflock does. */
+/* The rows "scale": thousands who wait for one lock, and many locks at a time.  They speak as netflock does. */
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include "base/error/failure.h"
 #include "bench.h"
@@ -133,7 +134,7 @@ hand_over(int waiting)
 		int last = c.holder;
 
 		begin = now_ns();
-		act(c.all[last], LOCK_RELEASE);
+		(void)act(c.all[last], LOCK_RELEASE);
 		c.holder = next_holder(&c);
 		if (act(c.all[c.holder], LOCK_RENEW) != RESULT_OK)
 			die("scale: a grant was not confirmed");
@@ -141,7 +142,7 @@ hand_over(int waiting)
 		queue_up(&c, last);
 	}
 	for (int i = 0; i <= waiting; i++) {
-		act(c.all[i], LOCK_LEAVE);
+		(void)act(c.all[i], LOCK_LEAVE);
 		lock_free(c.all[i]);
 	}
 	free(c.all);
@@ -152,46 +153,46 @@ hand_over(int waiting)
 
 /* ------------------------------------------------------------------ many locks */
 
-/* How often LOCKS locks are taken and given back in a second, all at the same time. */
+/* Acquire and release lock number I until END.  Returns how often, or -1. */
+static int
+cycle(int i, int64_t end)
+{
+	char name[16];
+	struct lock_outcome out;
+	int done = 0;
+
+	snprintf(name, sizeof(name), "scale%d", i);
+	for (struct lock *lock = new_lock(name); now_ns() < end; done++)
+		if (lock_do(lock, CALL(LOCK_TRY), &out) != RESULT_OK || lock_do(lock, CALL(LOCK_RELEASE), &out) != RESULT_OK)
+			return -1;
+	return done;
+}
+
+/* How often LOCKS locks are acquired and released in a second, by a process each. */
 static double
 throughput(int seconds)
 {
-	struct lock *locks[LOCKS];
-	enum lock_operation doing[LOCKS];
-	struct pollfd fds[LOCKS * LOCK_WATCH_MAX];
-	int64_t end = now_ns() + seconds * INT64_C(1000000000), wake_at;
+	int64_t end = now_ns() + seconds * INT64_C(1000000000);
+	pid_t children[LOCKS];
+	int results[2], count;
 	double done = 0;
-	char names[LOCKS][16];
 
-	for (int i = 0; i < LOCKS; i++) {
-		snprintf(names[i], sizeof(names[i]), "scale%d", i);
-		locks[i] = new_lock(names[i]);
-		doing[i] = LOCK_TRY;
-		lock_netflock.begin(locks[i], CALL(LOCK_TRY));
-	}
-	while (now_ns() < end) {
-		nfds_t count = 0;
-
-		for (int i = 0; i < LOCKS; i++) {
-			struct lock_outcome out = { 0 };
-			enum result r = lock_netflock.step(locks[i], &out);
-
-			if (r != RESULT_PENDING && r != RESULT_OK)
-				die("scale: %s", out.failure.text);
-			if (r == RESULT_OK) {
-				done += doing[i] == LOCK_RELEASE;
-				doing[i] = doing[i] == LOCK_TRY ? LOCK_RELEASE : LOCK_TRY;
-				lock_netflock.begin(locks[i], CALL(doing[i]));
-				lock_netflock.step(locks[i], &out);
-			}
-			count += (nfds_t)lock_watch(locks[i], fds + count, &wake_at);
+	if (pipe(results) == -1)
+		die("scale: no pipe");
+	for (int i = 0; i < LOCKS; i++)
+		if ((children[i] = fork()) == 0) {
+			count = cycle(i, end);
+			_exit(write(results[1], &count, sizeof(count)) == -1);
 		}
-		poll(fds, count, 100);
-	}
+	close(results[1]);
 	for (int i = 0; i < LOCKS; i++) {
-		act(locks[i], LOCK_LEAVE);
-		lock_free(locks[i]);
+		if (read(results[0], &count, sizeof(count)) != sizeof(count) || count == -1)
+			die("scale: a lock was not acquired or released");
+		done += count;
 	}
+	for (int i = 0; i < LOCKS; i++)
+		waitpid(children[i], NULL, 0);
+	close(results[0]);
 	return done / seconds;
 }
 

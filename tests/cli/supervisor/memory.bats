@@ -191,13 +191,16 @@ front_after_keeper() {
 @test "a script's front, just after its keeper: it kills the job before it exits" { front_after_keeper script 137; }
 @test "a descriptor's front, just after its keeper: it kills the job before it exits" { front_after_keeper descriptor 137; }
 
-# keeper_alone FORM
-keeper_alone() {
+kill_front() {
 	local front
-	start "$1" "$WORK"
 	front=$(the_front)
 	kill -KILL "$front"
 	wait_until process_gone "$front"
+}
+# keeper_alone FORM
+keeper_alone() {
+	start "$1" "$WORK"
+	kill_front
 	queue_rival
 	short_of_memory lock-keeper
 	assert_ended 137
@@ -223,9 +226,10 @@ keeper_alone() {
 	kill "$SURVIVOR"
 }
 
-@test "a script with --on-lost warn is never killed" {
+@test "a script's keeper without a front, with --on-lost warn: it kills nothing" {
 	start script ': >up; exec sleep 61' --on-lost warn
-	short_of_memory netflock lock-keeper
+	kill_front
+	short_of_memory lock-keeper
 	netflock "$lock" true
 	wait_until no_process_left netflock lock-keeper
 	process_is_in_state "$JOB" S

@@ -41,9 +41,8 @@ page_lease(const struct page *page)
 {
 	const struct deadline_cell *lease = &page->lease;
 
-	return (struct plan_lease){ deadline_cell_renew_at(lease),
-		deadline_cell_term_at(lease), deadline_cell_kill_at(lease),
-		deadline_cell_dead_at(lease) };
+	return (struct plan_lease){ deadline_cell_term_at(lease),
+		deadline_cell_kill_at(lease), deadline_cell_dead_at(lease) };
 }
 
 void

@@ -39,12 +39,8 @@ static const struct row {
 static unsigned
 step(struct page *page, struct plan *plan, struct plan_event e, int64_t now)
 {
-	const struct deadline_cell *lease = &page->lease;
-
 	e.keeper = page_plan(page);
-	e.lease = (struct plan_lease){ deadline_cell_renew_at(lease),
-		deadline_cell_term_at(lease), deadline_cell_kill_at(lease),
-		deadline_cell_dead_at(lease) };
+	e.lease = page_lease(page);
 	return plan_step(plan, &e, now).todo & SIGNALS;
 }
 

@@ -167,8 +167,7 @@ TEST(a_replacement_repeats_the_reaction_to_a_loss)
 	struct plan_policy policy = {
 		.stop_timeout = WORLD_SECOND, .locked = true, .losable = true
 	};
-	struct plan_event event = { .lease = { .renew_at = WORLD_SECOND,
-					.term_at = 2 * WORLD_SECOND,
+	struct plan_event event = { .lease = { .term_at = 2 * WORLD_SECOND,
 					.kill_at = 3 * WORLD_SECOND,
 					.end = 4 * WORLD_SECOND } };
 

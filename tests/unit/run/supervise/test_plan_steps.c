@@ -34,10 +34,9 @@ struct row {
 	bool stops_renewing;
 };
 
-static const struct plan_lease lease = { .renew_at = MS(3000),
-	.term_at = MS(20000),
-	.kill_at = MS(25000),
-	.end = MS(26000) };
+static const struct plan_lease lease = {
+	.term_at = MS(20000), .kill_at = MS(25000), .end = MS(26000)
+};
 static const struct deadline_terms terms = { .ttl = MS(30000),
 	.slack = MS(400),
 	.kill_after = MS(5000),

@@ -17,7 +17,7 @@ renew_for_job(struct renewer *r, struct world *w)
 		       w->policy->stop_timeout != w->policy->terms.kill_after;
 	enum server_lock found = SERVER_NO_REPLY;
 
-	if (w->now >= w->lease.renew_at && w->now < w->lease.term_at)
+	if (w->now >= w->renew_at && w->now < w->lease.term_at)
 		found = world_renew(w, r->stopping);
 	else if (r->mode == PLAN_RENEW_HOLD) /* it is subscribed */
 		found = server_inspect(&w->server);
@@ -43,7 +43,7 @@ renew_for_survivors(struct renewer *r, struct world *w)
 {
 	enum server_lock found;
 
-	if (r->answered && w->now < w->lease.renew_at)
+	if (r->answered && w->now < w->renew_at)
 		return (struct renewer_news){ .kind = PLAN_ON_TIME };
 	found = world_renew(w, true);
 	if (found == SERVER_NO_REPLY && w->now < w->lease.end) {
@@ -73,6 +73,6 @@ renewer_run(struct renewer *r, struct world *w, enum plan_renewal mode)
 int64_t
 renewer_wake_at(const struct renewer *r, const struct world *w)
 {
-	return r->running && w->lease.renew_at > w->now ? w->lease.renew_at
-							: DEADLINE_NEVER;
+	return r->running && w->renew_at > w->now ? w->renew_at
+						  : DEADLINE_NEVER;
 }

@@ -24,9 +24,11 @@ world_renew(struct world *w, bool stopping)
 	enum server_lock found =
 	    server_renew(&w->server, from + t->ttl, stopping);
 
-	if (found == SERVER_HELD)
-		w->lease = (struct plan_lease){ from + t->renew,
-			deadline_term_at(t, end), end - t->slack, end };
+	if (found == SERVER_HELD) {
+		w->renew_at = from + t->renew;
+		w->lease = (struct plan_lease){ deadline_term_at(t, end),
+			end - t->slack, end };
+	}
 	return found;
 }
 

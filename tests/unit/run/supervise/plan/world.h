@@ -28,6 +28,7 @@ struct world {
 	int64_t now;
 	int64_t began;		 /* the job; 0: not yet */
 	struct plan_lease lease; /* as the client counts it */
+	int64_t renew_at;
 	struct server server;
 	struct processes job;
 	enum world_keeper keeper;

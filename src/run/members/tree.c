@@ -8,6 +8,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "base/os/descriptors.h"
 #include "base/os/proc.h"
 
 /*
@@ -39,11 +40,8 @@ tree_reserve(void)
 void
 tree_spend(void)
 {
-	for (int i = 0; i < SPARES; i++) {
-		if (spares[i] != -1)
-			close(spares[i]);
-		spares[i] = -1;
-	}
+	for (int i = 0; i < SPARES; i++)
+		descriptors_close(&spares[i]);
 }
 
 /* Whether ERROR leaves open if the process has ended, or hides from us. */
@@ -500,18 +498,10 @@ tree_lives(const struct tree_process *p)
 	return p->pid != 0 && is(p, look(p->pid));
 }
 
-enum tree_state
-tree_state_of(const struct tree_process *p)
-{
-	struct tree_sight sight = look(p->pid);
-
-	if (!is(p, sight) || sight.dying)
-		return TREE_GONE;
-	return sight.state == TREE_UNSURE ? TREE_UNSURE : TREE_SEEN;
-}
-
 bool
 tree_runs(const struct tree_process *p)
 {
-	return tree_state_of(p) != TREE_GONE;
+	struct tree_sight sight = look(p->pid);
+
+	return is(p, sight) && !sight.dying;
 }

@@ -116,8 +116,6 @@ void tree_forget_daemons(struct tree *t);
 bool tree_lives(const struct tree_process *p);
 /* The same, and it is not dying. */
 bool tree_runs(const struct tree_process *p);
-/* The same as TREE_SEEN, unless that is only assumed: TREE_UNSURE. */
-enum tree_state tree_state_of(const struct tree_process *p);
 
 /*
  * Whether P->pid belongs to T: LOOK at its parent, and so on, up to one that is

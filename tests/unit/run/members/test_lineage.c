@@ -55,12 +55,12 @@ identify(pid_t pid)
 }
 
 /*
- * Kill P, and return its state before it has had time to exit.  P must share
+ * Kill P, and return whether it runs before it has time to exit.  P must share
  * our CPU: on another one it can be caught between the kernel's clearing of the
  * pending signal and its setting of PF_SIGNALED, and then seems to run.
  */
-static enum tree_state
-state_after_kill(const struct tree_process *p)
+static bool
+runs_after_kill(const struct tree_process *p)
 {
 	cpu_set_t allowed;
 	cpu_set_t current = {};
@@ -72,10 +72,10 @@ state_after_kill(const struct tree_process *p)
 	    sched_setaffinity(p->pid, sizeof(current), &current), 0);
 	kill(p->pid, SIGKILL);
 
-	enum tree_state state = tree_state_of(p);
+	bool runs = tree_runs(p);
 
 	assert_int_equal(sched_setaffinity(0, sizeof(allowed), &allowed), 0);
-	return state;
+	return runs;
 }
 
 TEST(a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused)
@@ -90,7 +90,7 @@ TEST(a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused)
 	earlier.started--;
 	assert_false(tree_lives(&earlier) || tree_runs(&earlier));
 	assert_false(tree_lives(&(struct tree_process){ .pid = 0 }));
-	assert_int_equal(state_after_kill(&p), TREE_GONE);
+	assert_false(runs_after_kill(&p));
 	subject_kill(p.pid);
 	assert_false(tree_lives(&p));
 	subject_end(p.pid);

@@ -2,7 +2,6 @@
 #include "run/workload/script.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -117,9 +116,7 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 static void
 reap(struct workload *w)
 {
-	struct pollfd fd = { w->pidfd, POLLIN, 0 };
-
-	if (!w->ended && poll(&fd, 1, 0) == 1)
+	if (!w->ended && observer_has_exited(&w->observer))
 		w->ended = true;
 	w->empty = w->ended;	/* as far as is known, if /proc shows nothing */
 	if (w->ended)

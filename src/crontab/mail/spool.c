@@ -127,13 +127,13 @@ body_max(const struct spool *s)
 static size_t
 capacity(const struct spool *s)
 {
+	if (s->decoder.encoding == ENCODING_BASE64)
+		return BASE64_MAX;
 	struct span body = { s->body.text.data, s->body.text.len };
 	bool quoted = s->decoder.encoding == ENCODING_QUOTED ||
 		      quoted_is_needed(body) ||
 		      quoted_is_needed(span_of(text_string(&s->messages)));
 
-	if (s->decoder.encoding == ENCODING_BASE64)
-		return BASE64_MAX;
 	return quoted && quoted_length(body) > body.len + GROWTH_MAX
 		   ? BINARY_MAX
 		   : BODY_MAX;

@@ -36,27 +36,29 @@ describe(struct snapshot *in, const struct entry *e, const struct entry *other)
 	};
 }
 
+static uint64_t
+fingerprint_of(const struct snapshot *in, const struct entry *e)
+{
+	return zone_fingerprint(e->name, e->rule,
+	    schedule_cycle(in->schedule.text, SCHEDULE_NO_CYCLE), in->now_ms);
+}
+
 void
 zones_apply(struct snapshot *in, struct span text)
 {
-	struct span times = in->schedule.text;
 	struct entry first, other;
 	char equivalent[ZONE_TEXT] = "";
-	uint64_t fingerprint;
-	struct zone_cycle cycle;
+	uint64_t fingerprint = 0; /* of the first, once it is needed */
 
 	if (!take_entry(&first, &text, in->now_ms))
 		return;
-	cycle = schedule_cycle(
-	    (struct span){ times.at, times.len }, SCHEDULE_NO_CYCLE);
-	fingerprint =
-	    zone_fingerprint(first.name, first.rule, cycle, in->now_ms);
 	while (take_entry(&other, &text, in->now_ms)) {
 		if (strcmp(other.rule, first.rule) == 0 ||
 		    strcmp(other.rule, equivalent) == 0)
 			continue;
-		if (zone_fingerprint(other.name, other.rule, cycle,
-			in->now_ms) != fingerprint) {
+		if (fingerprint == 0)
+			fingerprint = fingerprint_of(in, &first);
+		if (fingerprint_of(in, &other) != fingerprint) {
 			in->schedule.zones[0] = describe(in, &first, &other);
 			in->schedule.zones[1] = describe(in, &other, &first);
 			return;

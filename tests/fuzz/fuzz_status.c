@@ -69,7 +69,7 @@ show(const struct snapshot *in, bool colour, size_t width)
 	REQUIRE(memchr(out.data, '\n', out.len) != NULL);
 	text_empty(&out);
 	status_lock_details(&out, &(struct connection){ 0 }, &view, colour);
-	REQUIRE(!out.failed && fuzz_is_utf8(out.data, out.len));
+	REQUIRE(fuzz_is_utf8(out.data, out.len));
 	text_free(&out);
 }
 

@@ -43,7 +43,6 @@ struct trial {
 
 static struct {
 	struct trial trial;
-	enum lock_operation operation;
 	struct text calls; /* each with its timeout */
 	char name[100];	   /* of the lock that was tried */
 } stub;
@@ -59,10 +58,12 @@ stub_open(struct lock *lock, const struct session_settings *settings)
 	return 0;
 }
 
-static void
-stub_begin(struct lock *lock, const struct lock_call *call)
+static enum result
+stub_perform(
+    struct lock *lock, const struct lock_call *call, struct lock_outcome *out)
 {
-	stub.operation = call->operation;
+	enum result result = stub.trial.results[call->operation];
+
 	text_format(&stub.calls, "%s%s %d", stub.calls.len > 0 ? ", " : "",
 	    operations[call->operation],
 	    (int)((call->deadline - clock_now) / DEADLINE_MS));
@@ -71,26 +72,18 @@ stub_begin(struct lock *lock, const struct lock_call *call)
 		snprintf(stub.name, sizeof(stub.name), "%s", lock->want.name);
 	if (call->operation == LOCK_RENEW)
 		assert_string_equal(lock->want.name, stub.trial.name);
-}
-
-static enum result
-stub_step(struct lock *lock, struct lock_outcome *out)
-{
-	enum result result = stub.trial.results[stub.operation];
-
 	lock->lease_end = clock_now + lock->want.terms.ttl;
 	out->reached = !stub.trial.unreachable;
 	if (result == RESULT_FAILED)
 		failure_set(&out->failure, STATUS_UNAVAILABLE, "cannot %s",
-		    operations[stub.operation]);
+		    operations[call->operation]);
 	return result;
 }
 
 static struct lock_backend stub_backend = { .name = "stub",
 	.size = sizeof(struct lock),
 	.open = stub_open,
-	.begin = stub_begin,
-	.step = stub_step };
+	.perform = stub_perform };
 
 /* ------------------------------------------------------------------ */
 

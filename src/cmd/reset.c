@@ -239,7 +239,8 @@ cmd_reset(const struct options *o)
 	revoke_begin(r);
 	/* Whoever holds only the alias is no run of the job to retire. */
 	if (!reset.retire) {
-		operator_find_aliases(&r->server, query.names, query.name_count);
+		operator_find_aliases(
+		    &r->server, query.names, query.name_count);
 	} else {
 		status = selection_find(&jobs, &query);
 		reset.names = (const char *const *)jobs.names.all;

@@ -17,6 +17,7 @@
 #include "base/time/backoff.h"
 #include "base/error/failure.h"
 #include "base/error/result.h"
+#include "base/text/strings.h"
 #include "base/text/text.h"
 #include "lock/pipeline.h"
 #include "redis/topology/reshard.h"
@@ -52,7 +53,7 @@ struct operator {
 	bool answered; /* the server has given a usable answer */
 	bool walked;   /* operator_list() was called */
 	/* The nodes that operator_enlist() leaves out (unreachable.h). */
-	struct text unreachable;
+	struct strings unreachable;
 	struct failure node_failure; /* of the last of them */
 	struct operator_alias *aliases; /* see operator_find_aliases() */
 	size_t alias_count;

@@ -161,7 +161,7 @@ send_first(struct requests *batch, struct failure *f)
 
 	(void)session_stop_asking(a->session);
 	/* See where a redirect leads before following it. */
-	if (a->unreachable.len > 0) {
+	if (a->unreachable.count > 0) {
 		result = send_here(batch, 0, 1, f);
 		if (result != RESULT_OK || !is_pending(job))
 			return result;
@@ -224,7 +224,7 @@ has_lost_node(const struct operator *a, enum result result)
 enum result
 enlist_jobs(struct operator *a, struct roster_jobs *jobs, struct failure *f)
 {
-	bool may_retry = a->unreachable.len == 0, incomplete = false;
+	bool may_retry = a->unreachable.count == 0, incomplete = false;
 	enum result result = send_pending(a, jobs, f);
 
 	while (has_lost_node(a, result) &&

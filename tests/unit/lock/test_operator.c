@@ -57,7 +57,7 @@ next_step(const struct operator *a)
 	assert_true(asked < STEPS_MAX);
 	requests[asked] = (struct request){ .at = deadline_now(),
 		.deadline = a->deadline,
-		.unreachable = a->unreachable.len };
+		.unreachable = a->unreachable.count };
 	return &script[asked++];
 }
 
@@ -109,7 +109,7 @@ enlist(struct operator *a, struct roster_jobs *jobs, struct failure *f)
 
 	(void)jobs, (void)f;
 	if (step->loses_node)
-		text_put(&a->unreachable, "n");
+		strings_add(&a->unreachable, "n");
 	return step->result;
 }
 
@@ -328,14 +328,14 @@ TEST(a_node_is_left_out_only_after_a_call_has_given_up_on_it)
 	    { .result = RESULT_OK, .loses_node = true });
 	assert_int_equal(operator_enlist(&server, NULL, &failure), RESULT_OK);
 	assert_int_equal(requests[1].unreachable, 0);
-	assert_int_equal(server.unreachable.len, 0);
+	assert_int_equal(server.unreachable.count, 0);
 	SCRIPT({ .result = RESULT_FAILED, .loses_node = true },
 	    { .result = RESULT_OK });
 	assert_int_equal(
 	    operator_enlist(&server, NULL, &failure), RESULT_FAILED);
 	assert_int_equal(operator_enlist(&server, NULL, &failure), RESULT_OK);
 	assert_int_equal(requests[1].unreachable, 1);
-	assert_int_equal(server.unreachable.len, 1);
+	assert_int_equal(server.unreachable.count, 1);
 }
 
 TEST(a_walk_starts_its_node_over_after_a_lost_page)

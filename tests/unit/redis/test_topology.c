@@ -3,6 +3,7 @@
 /* Finding the master among servers and through Sentinels; a cluster's nodes. */
 #include "redis/client.h"
 
+#include "base/text/strings.h"
 #include "lock/backend.h"
 #include "lock/connection.h"
 #include "redis/topology/discovery.h"
@@ -1022,7 +1023,7 @@ TEST(a_redirect_to_a_node_that_failed_is_recognized)
 	};
 	struct session *s = client_open(NULL, NULL);
 	struct redisReader *reader = NULL;
-	struct text nodes = { 0 };
+	struct strings nodes = { 0 };
 
 	assert_true(unreachable_add(&nodes, s));
 	assert_false(unreachable_add(&nodes, s));
@@ -1041,7 +1042,7 @@ TEST(a_redirect_to_a_node_that_failed_is_recognized)
 		reply_free(reply);
 	}
 	reply_forget(&reader);
-	text_free(&nodes);
+	strings_free(&nodes);
 }
 
 /* ------------------------------------------------------------------ */

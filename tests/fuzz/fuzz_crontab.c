@@ -87,8 +87,9 @@ check_settings(const struct settings *s, const struct options *o)
 		REQUIRE(strcmp(s->spec.lock.with[i], job.lock.with[i]) == 0);
 }
 
-static const struct settings_comment *
-read_directive(void *arg, const char *comment, struct failure *f)
+static int
+read_directive(void *arg, const char *comment, struct crontab_directive *d,
+    struct failure *f)
 {
 	struct options *job = options_of_comment(command_line(), comment, f);
 	const struct parsed *p = arg;
@@ -100,14 +101,16 @@ read_directive(void *arg, const char *comment, struct failure *f)
 	if (job == NULL) {
 		REQUIRE(
 		    f->status == STATUS_USAGE || f->status == STATUS_CONFIG);
-		return nullptr;
+		return -1;
 	}
 	check_options(job, command_line());
 	operands = options_operands(job);
 	REQUIRE(operands->name_count == 0 || operands->names[0][0] != '\0');
 	check_settings(found->settings, job);
+	d->settings = found->settings;
+	snprintf(d->name, sizeof(d->name), "%s", found->name);
 	options_free(job);
-	return found;
+	return 0;
 }
 
 /* Only one zone exists, so that the input cannot name a file. */

@@ -67,6 +67,7 @@ notes_on_name(const struct crontab_host *host, unsigned line, const char *name,
 bool
 notes_is_near_miss(const struct crontab_host *host, struct span remark)
 {
+	struct crontab_directive d;
 	struct span options;
 	struct failure f;
 	char text[1024];
@@ -75,7 +76,7 @@ notes_is_near_miss(const struct crontab_host *host, struct span remark)
 	    !comment_resembles_directive(remark, &options))
 		return false;
 	snprintf(text, sizeof(text), "%.*s", SPAN_ARGS(options));
-	return host->read_directive(host->arg, text, &f) != nullptr;
+	return host->read_directive(host->arg, text, &d, &f) == 0;
 }
 
 static bool

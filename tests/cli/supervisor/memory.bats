@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor
 # Each process of netflock runs out of heap, alone or with the others.  No work goes on when the lock passes on.
-# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2046,SC2086
 load ../common
 load ../process
 

@@ -96,7 +96,7 @@ retry_announce(struct text *out, struct operator *session,
     const struct snapshot_holder *h)
 {
 	bool summaries = session->summaries, no_runs = session->no_runs;
-	struct span first = AS_NAME(lock);
+	struct span first = snapshot_job(&h->names, lock->name);
 	struct failure ignored = { .status = STATUS_INTERNAL };
 	struct sources sources = {};
 	struct text label = {};
@@ -105,9 +105,7 @@ retry_announce(struct text *out, struct operator *session,
 	struct view v;
 	bool answered;
 
-	/* Of several locks, the first names the job. */
-	(void)snapshot_name(&h->names, &(size_t){}, &first);
-	snprintf(name, sizeof(name), "%.*s", (int)first.len, first.at);
+	snprintf(name, sizeof(name), "%.*s", SPAN_ARGS(first));
 	/* The permissions for a reset do not cover the history. */
 	session->summaries = session->no_runs = true;
 	answered =

@@ -31,6 +31,8 @@ symbols() { nm -A "$@" | sed -e 's|^.*/obj/\(.*\)\.o:[^ ]* *[A-Za-z] *|\1 |' -e 
 # only "MODULES" "SYMBOLS": those who call one of SYMBOLS though they are none of MODULES (both extended regexes, whole words).
 only() { grep -E "^[^ ]* ($2)\$" "$tmp/uses" | grep -vE "^($1) " | sed 's/^\([^ ]*\) \(.*\)/src\/\1.c calls \2/'; }
 
+allocating() { grep -E "^($1) ((memory|text|strings|message)_.*|.*alloc.*|strn?dup|v?asprintf|f?(d?open)dir|fopen.*|qsort)\$" "$tmp/uses"; }
+
 rules() {
 	echo 'redis/session/reply|redis/session/session_bytes ; redis[A-Z].* ; hiredis'
 	echo 'options/.* ; arg_.*|getopt.* ; argtable2 and getopt'
@@ -58,6 +60,9 @@ check_rules() {
 		modules=${modules// /} symbols=${symbols// /} title=${title# }
 		check "only ${modules//|/, } use $title" "$(only "$modules" "$symbols")"
 	done < <(rules)
+	# run/supervise/shortage.h
+	check "the code that finds and kills processes does not allocate" "$(allocating 'run/members/.*|run/workload/(workload|published)|base/os/proc')"
+	check_finds "a module that allocates is found" "$(allocating run/report)"
 	echo 'base/time/duration fork' >>"$tmp/uses"
 	found=$(only 'run/workload/command|redis/url/resolve|run/supervise/front|run/stand_in|run/background' 'fork|vfork')
 	check_finds "a module that forks and must not is found" "$found"

@@ -40,7 +40,7 @@ struct file {
 	struct file_wait *wait; /* while we are in the queue; or NULL */
 };
 
-static int
+static void
 file_open(struct lock *lock, const struct session_settings *settings)
 {
 	struct file *p = (struct file *)lock;
@@ -50,7 +50,6 @@ file_open(struct lock *lock, const struct session_settings *settings)
 	lock->lease_end = DEADLINE_NEVER;
 	p->directory = settings->url->directory;
 	file_name_all(&p->names, p->directory, lock->want.name);
-	return 0;
 }
 
 /* Returns false if this is the command of one who has it. */

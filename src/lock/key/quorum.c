@@ -54,7 +54,7 @@ struct quorum_lock {
 	for (struct quorum_node *n = (p)->nodes.all; \
 	    n < (p)->nodes.all + (p)->nodes.count; n++)
 
-static int
+static void
 open_all(struct lock *lock, const struct session_settings *settings)
 {
 	struct quorum_lock *p = (struct quorum_lock *)lock;
@@ -62,7 +62,6 @@ open_all(struct lock *lock, const struct session_settings *settings)
 	lock->fence = -1;
 	p->wait.poll_ms = POLL_MS;
 	quorum_open(&p->nodes, settings);
-	return 0;
 }
 
 static void

@@ -27,7 +27,7 @@ portalocker_close(struct lock *lock)
 	text_free(&p->ping_text);
 }
 
-static int
+static void
 portalocker_open(struct lock *lock, const struct session_settings *settings)
 {
 	struct portalocker *p = (struct portalocker *)lock;
@@ -40,7 +40,6 @@ portalocker_open(struct lock *lock, const struct session_settings *settings)
 	if (session_has_sentinels(p->requests))
 		lock->want.terms.renew =
 		    deadline_min(lock->want.terms.renew, PORTALOCKER_RENEW);
-	return 0;
 }
 
 /* Replace *S by a new session for a subscription. */

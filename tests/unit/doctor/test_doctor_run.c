@@ -47,7 +47,7 @@ static struct {
 	char name[100];	   /* of the lock that was tried */
 } stub;
 
-static int
+static void
 stub_open(struct lock *lock, const struct session_settings *settings)
 {
 	assert_ptr_equal(settings->url, &client.url);
@@ -55,7 +55,6 @@ stub_open(struct lock *lock, const struct session_settings *settings)
 	assert_string_equal(lock->want.owner->command, "netflock doctor");
 	assert_string_not_equal(lock->want.owner->pid, "");
 	assert_int_equal(lock->want.limit, 1);
-	return 0;
 }
 
 static enum result

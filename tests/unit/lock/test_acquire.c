@@ -63,11 +63,10 @@ note(const char *what)
 	    elapsed_ms());
 }
 
-static int
+static void
 scripted_open(struct lock *l, const struct session_settings *settings)
 {
 	l->session = session_new(settings);
-	return 0;
 }
 
 static void

@@ -168,12 +168,11 @@ lock_acquire(struct lock *lock, const struct lock_patience *patience,
 	return t.results[t.calls++];
 }
 
-static int
+static void
 open_lock(struct lock *lock, const struct session_settings *settings)
 {
 	(void)settings;
 	lock->fence = 0;
-	return 0;
 }
 
 static enum result

@@ -94,14 +94,13 @@ relay_finish(int relay, struct signals *signals, int64_t until)
 	t.output_until = until;
 }
 
-static int
+static void
 open_lock(struct lock *lock, const struct session_settings *settings)
 {
 	(void)settings;
 	lock->lease_end = NOW + MS(29000);
 	lock->fence = 41;
 	lock->slot = 2;
-	return 0;
 }
 
 static enum result

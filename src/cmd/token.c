@@ -73,15 +73,15 @@ find(struct lookup *l)
 static bool
 is_held(const struct lookup *l)
 {
-	struct deadline_terms left;
+	struct terms left;
 
 	if (l->holder == NULL || l->holder->state != SNAPSHOT_HELD)
 		return false;
 	if (l->holder->endless)
 		return true;
-	deadline_terms(&left, deadline_min(l->holder->lease_ms, CENTURY_MS), -1,
+	terms_init(&left, deadline_min(l->holder->lease_ms, CENTURY_MS), -1,
 	    -1);
-	return deadline_now() < deadline_lease(&left, l->asked);
+	return deadline_now() < terms_lease_end(&left, l->asked);
 }
 
 /* How long the keeper of the calling script may take to answer. */

@@ -20,7 +20,7 @@
 
 #include <stdint.h>
 
-#include "base/time/deadline.h"
+#include "lock/terms.h"
 
 struct lock_backend;
 struct session_settings;
@@ -45,7 +45,7 @@ struct doctor {
 	const struct lock_backend *backend; /* the kind of lock */
 	const char *url_from; /* where the URL was said: "command line" */
 	int64_t connect_ns;   /* until the first reply */
-	struct deadline_terms terms; /* of run */
+	struct terms terms; /* of run */
 	bool default_ttl, endless;   /* as in a struct lock_request */
 	void (*found)(void *arg, const struct doctor_finding *finding);
 	void *arg;

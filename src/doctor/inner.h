@@ -54,7 +54,7 @@ struct doctor_facts {
 	char fsync_pauses[8]; /* no-appendfsync-on-rewrite */
 	bool configurable; /* CONFIG SET is allowed */
 
-	struct deadline_terms terms;
+	struct terms terms;
 	bool default_ttl, endless;
 	bool needs_connection; /* the lock is a subscription */
 	bool sentinels;

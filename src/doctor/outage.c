@@ -21,17 +21,17 @@ format_time(char text[static TIME_SIZE], int64_t ns)
 
 /* The shortest --ttl in whole seconds that survives OUTAGE_MS. */
 static int64_t
-sufficient_ttl(const struct deadline_terms *given, int64_t outage_ms)
+sufficient_ttl(const struct terms *given, int64_t outage_ms)
 {
-	struct deadline_terms t;
+	struct terms t;
 	int64_t ttl_ms = outage_ms - outage_ms % 1000;
 
 	do {
 		ttl_ms += 1000;
-		deadline_terms(&t, ttl_ms, -1, -1);
+		terms_init(&t, ttl_ms, -1, -1);
 		if (t.kill_after < given->kill_after)
 			t.kill_after = given->kill_after;
-	} while (deadline_outage(&t) / DEADLINE_MS < outage_ms);
+	} while (terms_outage(&t) / DEADLINE_MS < outage_ms);
 	return t.ttl;
 }
 
@@ -39,11 +39,11 @@ void
 doctor_judge_outage(const struct doctor_facts *facts, struct doctor_finding *f)
 {
 	const struct failover *failover = &facts->failover;
-	struct deadline_terms terms = facts->terms;
+	struct terms terms = facts->terms;
 	char outage[TIME_SIZE], ttl[TIME_SIZE], takes[160] = "";
 
 	if (facts->default_ttl)
-		deadline_terms_cover(&terms, failover->outage_ms);
+		terms_cover(&terms, failover->outage_ms);
 	if (failover->outage_ms > 0)
 		snprintf(takes, sizeof(takes),
 		    ", and a failover takes up to %s (%s %" PRId64 "%s)",
@@ -57,11 +57,11 @@ doctor_judge_outage(const struct doctor_facts *facts, struct doctor_finding *f)
 	}
 	judge(f, "outage", DOCTOR_WARNING,
 	    "a job survives an outage of %s (lease %s)%s%s",
-	    format_time(outage, deadline_outage(&terms)),
+	    format_time(outage, terms_outage(&terms)),
 	    duration_format(ttl, sizeof(ttl), terms.ttl / DEADLINE_MS),
 	    facts->needs_connection ? " if its connection stays open" : "",
 	    takes);
-	if (deadline_outage(&terms) / DEADLINE_MS < failover->outage_ms)
+	if (terms_outage(&terms) / DEADLINE_MS < failover->outage_ms)
 		snprintf(f->advice, sizeof(f->advice),
 		    "it would stop running jobs: use --ttl %s, or lower %s",
 		    format_time(

@@ -208,7 +208,7 @@ accept_grant(struct pursuit *p)
 	if (covered == RESULT_INTERRUPTED)
 		return interrupted(p);
 	if (covered != RESULT_LOST &&
-	    deadline_may_start(&lock->want.terms, lock->lease_end, now))
+	    terms_may_start(&lock->want.terms, lock->lease_end, now))
 		return RESULT_OK;
 	(void)perform(p, LOCK_LEAVE, now + lock->want.terms.io, NULL);
 	failure_set(&p->out->failure, STATUS_UNAVAILABLE, covered == RESULT_LOST

@@ -40,7 +40,7 @@ lease_cover_schedule(struct lock_request *want)
 	int64_t period_ms =
 	    schedule_next(want->schedule, want->due_ms) - want->due_ms;
 
-	(void)deadline_terms_cover(&want->terms, period_ms / PERIOD_SHARE);
+	(void)terms_cover(&want->terms, period_ms / PERIOD_SHARE);
 }
 
 bool
@@ -49,7 +49,7 @@ lease_cover_failover(struct lock_request *want, const struct failover *failover)
 	int64_t before_ms = lease_server_ms(want);
 
 	if (want->default_ttl)
-		(void)deadline_terms_cover(&want->terms, failover->outage_ms);
+		(void)terms_cover(&want->terms, failover->outage_ms);
 	want->cut_off_ms = failover->cut_off_ms;
 	return lease_server_ms(want) != before_ms;
 }

@@ -194,11 +194,11 @@ check_terms(struct options *o)
 	int64_t io_ms = options_number(o, OPTION_IO_TIMEOUT);
 	char ttl[100], kill_text[100], io[100], advice[64];
 
-	deadline_terms(&o->lease.terms, o->lease.ttl_ms, kill_after, io_ms);
-	if (deadline_terms_fit(&o->lease.terms))
+	terms_init(&o->lease.terms, o->lease.ttl_ms, kill_after, io_ms);
+	if (terms_fit(&o->lease.terms))
 		return 0;
 	advise(advice, sizeof(advice),
-	    deadline_smallest_ttl_ms(kill_after, io_ms));
+	    terms_smallest_ttl_ms(kill_after, io_ms));
 	if (*cite(o, OPTION_TTL, ttl, sizeof(ttl)) == '\0')
 		snprintf(ttl, sizeof(ttl), " a lease of %s",
 		    o->values[OPTION_TTL].text);

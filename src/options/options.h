@@ -24,8 +24,8 @@
 #include <stdint.h>
 
 #include "base/caller.h"
-#include "base/time/deadline.h"
 #include "lock/connection.h"
+#include "lock/terms.h"
 #include "options/table.h"
 
 struct options;
@@ -78,7 +78,7 @@ struct options_lease {
 	int64_t ttl_ms;	 /* with --ttl none, the default */
 	bool endless;	 /* --ttl none, and the kind of lock allows that */
 	int64_t io_ms;	 /* as in struct connection */
-	struct deadline_terms terms; /* all 0 if the form acquires nothing */
+	struct terms terms; /* all 0 if the form acquires nothing */
 };
 
 const struct options_lease *options_lease(const struct options *o);

@@ -74,7 +74,7 @@ keep(struct job *job)
 static int
 hear(struct job *job, struct failure *f)
 {
-	int64_t until = deadline_term_at(&job->lock->want.terms,
+	int64_t until = terms_term_at(&job->lock->want.terms,
 	    job->lock->lease_end);
 	ssize_t n;
 

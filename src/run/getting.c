@@ -15,7 +15,6 @@
 #include "lock/backend.h"
 #include "redis/url/url.h"
 #include "run/job.h"
-#include "run/notify.h"
 #include "run/outage.h"
 #include "run/progress.h"
 #include "run/replace.h"

@@ -33,7 +33,7 @@ new_lock(const char *name)
 		if (url_parse(unix_url, &url, &f) == -1)
 			die("%s", f.text);
 	}
-	deadline_terms(&request.terms, 30000, -1, -1);
+	terms_init(&request.terms, 30000, -1, -1);
 	if ((lock = lock_new(&request, &settings, &f)) == NULL)
 		die("%s", f.text);
 	return lock;

@@ -69,7 +69,7 @@ check_options(const struct options *o, const struct options *all)
 	    job.lock.with_count > 0 && job.lock.with_count < LOCK_NAMES_MAX);
 	REQUIRE(job.lock.attempts >= 1);
 	REQUIRE(job.lock.grace_ms >= 0 && job.waiting.jitter_ms >= 0);
-	REQUIRE(deadline_terms_fit(&job.lock.terms));
+	REQUIRE(terms_fit(&job.lock.terms));
 	REQUIRE(!(job.policy.wait_all && job.policy.kill_all));
 }
 

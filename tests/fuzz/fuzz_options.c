@@ -91,7 +91,7 @@ check_job(const struct job_spec *job)
 {
 	REQUIRE(job->lock.name != NULL && job->lock.name[0] != '\0');
 	REQUIRE(strlen(job->lock.name) <= 512);
-	REQUIRE(deadline_terms_fit(&job->lock.terms));
+	REQUIRE(terms_fit(&job->lock.terms));
 	REQUIRE(job->waiting.conflict_status >= 0 &&
 	    job->waiting.conflict_status <= 255);
 	REQUIRE(job->policy.stop_signal >= 1 &&

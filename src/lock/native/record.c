@@ -311,7 +311,7 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
     char *const *keys, size_t key_count)
 {
 	const struct lock_request *want = &lock->want;
-	const struct deadline_terms *terms = &want->terms;
+	const struct terms *terms = &want->terms;
 	const struct owner *o = want->owner;
 	/* 0: nobody renews it, and so nobody comes back with it. */
 	int64_t hold = want->renewed ? terms->renew + terms->io : 0;

@@ -110,7 +110,7 @@ renew(struct portalocker *p)
 		    STATUS_UNAVAILABLE,
 		    "the subscription did not receive its test message");
 	p->renewed_at = p->sent;
-	p->lock.lease_end = deadline_lease(&p->lock.want.terms, p->sent);
+	p->lock.lease_end = terms_lease_end(&p->lock.want.terms, p->sent);
 	return RESULT_OK;
 }
 

@@ -153,7 +153,7 @@ take(struct portalocker *p)
 	p->state = PORTALOCKER_HOLDING;
 	p->since = deadline_now();
 	p->renewed_at = p->sent;
-	lock->lease_end = deadline_lease(&lock->want.terms, p->sent);
+	lock->lease_end = terms_lease_end(&lock->want.terms, p->sent);
 	return RESULT_OK;
 }
 

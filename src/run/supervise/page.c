@@ -10,7 +10,7 @@ page_new(const struct plan_policy *policy, int64_t lease_end)
 
 	if (page == NULL)
 		return NULL;
-	deadline_cell_init(&page->lease, &policy->terms, lease_end);
+	expiry_init(&page->lease, &policy->terms, lease_end);
 	page->lease.advisory = policy->advisory;
 	page->plans[0] = plan_new(policy, false);
 	return page;
@@ -39,10 +39,10 @@ page_plan(const struct page *page)
 struct plan_lease
 page_lease(const struct page *page)
 {
-	const struct deadline_cell *lease = &page->lease;
+	const struct expiry *lease = &page->lease;
 
-	return (struct plan_lease){ deadline_cell_term_at(lease),
-		deadline_cell_kill_at(lease), deadline_cell_dead_at(lease) };
+	return (struct plan_lease){ expiry_term_at(lease),
+		expiry_kill_at(lease), expiry_dead_at(lease) };
 }
 
 void

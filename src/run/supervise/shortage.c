@@ -47,7 +47,7 @@ kill_job(struct loop *l)
 		published_kill(w);
 	while (workload_kill(w, least) > 0 &&
 	       (w->cut_short || deadline_now() < least ||
-		   deadline_now() < deadline_cell_end(&page->lease)))
+		   deadline_now() < expiry_end(&page->lease)))
 		poll(nullptr, 0, PAUSE_MS);
 }
 

@@ -3,7 +3,7 @@
 
 #include <time.h>
 
-#include "base/time/deadline.h"
+#include "lock/expiry.h"
 #include "run/workload/workload.h"
 
 #define APART_LEAST (10 * DEADLINE_MS)
@@ -23,16 +23,16 @@ processor_time(void)
 	return (int64_t)t.tv_sec * 1000 * DEADLINE_MS + t.tv_nsec;
 }
 
-static struct deadline_cost
+static struct expiry_cost
 time_now(void)
 {
-	return (struct deadline_cost){ deadline_now(), processor_time() };
+	return (struct expiry_cost){ deadline_now(), processor_time() };
 }
 
 static void
-add_time_since(struct deadline_cost *sum, struct deadline_cost began)
+add_time_since(struct expiry_cost *sum, struct expiry_cost began)
 {
-	struct deadline_cost now = time_now();
+	struct expiry_cost now = time_now();
 
 	sum->elapsed += now.elapsed - began.elapsed;
 	sum->used += now.used - began.used;
@@ -41,7 +41,7 @@ add_time_since(struct deadline_cost *sum, struct deadline_cost began)
 struct timed_judge {
 	workload_judge *judge;
 	void *arg;
-	struct deadline_cost time;
+	struct expiry_cost time;
 };
 
 /* A workload_judge. */
@@ -49,7 +49,7 @@ static void
 judge_and_time(void *arg, struct tree *t, size_t first)
 {
 	struct timed_judge *timed = arg;
-	struct deadline_cost began = time_now();
+	struct expiry_cost began = time_now();
 
 	timed->judge(timed->arg, t, first);
 	add_time_since(&timed->time, began);
@@ -86,11 +86,11 @@ observe(struct workload *w)
 }
 
 /* Returns the cost of the walk alone, since nothing is judged after a loss. */
-static struct deadline_cost
+static struct expiry_cost
 observe_and_time(struct workload *w)
 {
 	struct timed_judge timed = { .judge = w->judge, .arg = w->judge_arg };
-	struct deadline_cost began = time_now(), whole = { 0, 0 };
+	struct expiry_cost began = time_now(), whole = { 0, 0 };
 
 	w->judge = judge_and_time;
 	w->judge_arg = &timed;
@@ -98,19 +98,19 @@ observe_and_time(struct workload *w)
 	w->judge = timed.judge;
 	w->judge_arg = timed.arg;
 	add_time_since(&whole, began);
-	return (struct deadline_cost){ whole.elapsed - timed.time.elapsed,
+	return (struct expiry_cost){ whole.elapsed - timed.time.elapsed,
 		whole.used - timed.time.used };
 }
 
 /* Returns the longest pause before the next rehearsal: TERM may be near. */
 static int64_t
-rehearse(struct workload *w, int64_t due, struct deadline_cell *lease)
+rehearse(struct workload *w, int64_t due, struct expiry *lease)
 {
 	int64_t late = deadline_now() - due, now, left;
 
-	deadline_cell_rehearsed(lease, late, observe_and_time(w));
+	expiry_rehearsed(lease, late, observe_and_time(w));
 	now = deadline_now();
-	left = deadline_cell_term_at(lease) - now;
+	left = expiry_term_at(lease) - now;
 	return left / 4 > now - due + APART_LEAST ? left / 2
 	       : left > APART_LEAST		  ? left
 						  : APART_LEAST;
@@ -118,7 +118,7 @@ rehearse(struct workload *w, int64_t due, struct deadline_cell *lease)
 
 /* Surveys come more often while the job is young. */
 void
-survey_run(struct workload *w, struct survey *s, struct deadline_cell *lease)
+survey_run(struct workload *w, struct survey *s, struct expiry *lease)
 {
 	int64_t used = processor_time(), soon = DEADLINE_NEVER, now, apart;
 

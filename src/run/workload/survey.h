@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-struct deadline_cell;
+struct expiry;
 struct workload;
 
 struct survey {
@@ -19,7 +19,6 @@ struct survey {
 };
 
 /* Sets W's "denied", S's "at", and the stop time in LEASE unless it is NULL. */
-void survey_run(
-    struct workload *w, struct survey *s, struct deadline_cell *lease);
+void survey_run(struct workload *w, struct survey *s, struct expiry *lease);
 
 #endif

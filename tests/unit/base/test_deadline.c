@@ -14,22 +14,23 @@
 #include <cmocka.h>
 
 #include "base/time/backoff.h"
+#include "lock/expiry.h"
 
 #define MS DEADLINE_MS
 
-static struct deadline_terms
+static struct terms
 terms_of(int64_t ttl_ms)
 {
-	struct deadline_terms t;
+	struct terms t;
 
-	deadline_terms(&t, ttl_ms, -1, -1);
+	terms_init(&t, ttl_ms, -1, -1);
 	return t;
 }
 
 static void
 the_defaults_are_those_of_the_manual(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
+	struct terms t = terms_of(30000);
 
 	(void)state;
 	assert_int_equal(t.renew, 3000 * MS);
@@ -45,55 +46,55 @@ the_defaults_are_those_of_the_manual(void **state)
 static void
 the_default_lease_survives_20_seconds_and_grows_for_more(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
+	struct terms t = terms_of(30000);
 
 	(void)state;
-	assert_int_equal(deadline_outage(&t), 21398 * MS);
-	assert_false(deadline_terms_cover(&t, 20000));
-	assert_true(deadline_terms_cover(&t, 35000));
+	assert_int_equal(terms_outage(&t), 21398 * MS);
+	assert_false(terms_cover(&t, 20000));
+	assert_true(terms_cover(&t, 35000));
 	assert_int_equal(t.ttl, 44000 * MS);
 	assert_int_equal(t.drift, 442 * MS);
 	assert_int_equal(t.renew, 3000 * MS);
-	assert_true(deadline_terms_cover(&t, INT64_MAX));
+	assert_true(terms_cover(&t, INT64_MAX));
 	assert_int_equal(t.ttl, 300000 * MS);
 }
 
 static void
 the_lease_counts_from_the_send_and_ends_before_the_servers(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
+	struct terms t = terms_of(30000);
 	int64_t sent = 1000 * MS;
-	struct deadline_cell c;
+	struct expiry c;
 
 	(void)state;
-	assert_int_equal(deadline_lease(&t, sent), (1000 + 30000 - 302) * MS);
-	assert_int_equal(deadline_term_at(&t, 30000 * MS), 24700 * MS);
-	deadline_cell_init(&c, &t, 30000 * MS);
-	assert_int_equal(deadline_cell_kill_at(&c), 29700 * MS);
-	assert_int_equal(deadline_cell_term_at(&c), 24700 * MS);
+	assert_int_equal(terms_lease_end(&t, sent), (1000 + 30000 - 302) * MS);
+	assert_int_equal(terms_term_at(&t, 30000 * MS), 24700 * MS);
+	expiry_init(&c, &t, 30000 * MS);
+	assert_int_equal(expiry_kill_at(&c), 29700 * MS);
+	assert_int_equal(expiry_term_at(&c), 24700 * MS);
 }
 
 static void
 a_command_is_not_started_once_term_would_be_due(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
+	struct terms t = terms_of(30000);
 	int64_t end = 100000 * MS;
 
 	(void)state;
-	assert_true(deadline_may_start(&t, end, deadline_term_at(&t, end) - 1));
-	assert_false(deadline_may_start(&t, end, deadline_term_at(&t, end)));
+	assert_true(terms_may_start(&t, end, terms_term_at(&t, end) - 1));
+	assert_false(terms_may_start(&t, end, terms_term_at(&t, end)));
 }
 
 static void
 a_ttl_of_one_second_is_refused_and_the_next_one_fits(void **state)
 {
-	struct deadline_terms t = terms_of(1000);
+	struct terms t = terms_of(1000);
 
 	(void)state;
-	assert_false(deadline_terms_fit(&t));
+	assert_false(terms_fit(&t));
 	t = terms_of(1001);
-	assert_true(deadline_terms_fit(&t));
-	assert_int_equal(deadline_smallest_ttl_ms(-1, -1), 1001);
+	assert_true(terms_fit(&t));
+	assert_int_equal(terms_smallest_ttl_ms(-1, -1), 1001);
 }
 
 static void
@@ -104,141 +105,141 @@ the_smallest_ttl_named_is_exactly_the_smallest(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(given) / sizeof(*given); i++) {
-		struct deadline_terms t;
-		int64_t ttl = deadline_smallest_ttl_ms(given[i][0],
+		struct terms t;
+		int64_t ttl = terms_smallest_ttl_ms(given[i][0],
 		    given[i][1]);
 
-		deadline_terms(&t, ttl, given[i][0], given[i][1]);
-		assert_true(deadline_terms_fit(&t));
-		deadline_terms(&t, ttl - 1, given[i][0], given[i][1]);
-		assert_false(deadline_terms_fit(&t));
+		terms_init(&t, ttl, given[i][0], given[i][1]);
+		assert_true(terms_fit(&t));
+		terms_init(&t, ttl - 1, given[i][0], given[i][1]);
+		assert_false(terms_fit(&t));
 	}
 }
 
 static void
 a_renewal_moves_the_deadline_forward_only(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
+	struct terms t = terms_of(30000);
+	struct expiry c;
 
 	(void)state;
-	deadline_cell_init(&c, &t, 30000 * MS);
-	assert_true(deadline_cell_extend(&c, 40000 * MS, 10000 * MS));
-	assert_int_equal(deadline_cell_end(&c), 40000 * MS);
-	assert_true(deadline_cell_extend(&c, 35000 * MS, 10000 * MS));
-	assert_int_equal(deadline_cell_end(&c), 40000 * MS);
+	expiry_init(&c, &t, 30000 * MS);
+	assert_true(expiry_extend(&c, 40000 * MS, 10000 * MS));
+	assert_int_equal(expiry_end(&c), 40000 * MS);
+	assert_true(expiry_extend(&c, 35000 * MS, 10000 * MS));
+	assert_int_equal(expiry_end(&c), 40000 * MS);
 }
 
 static void
 nothing_revives_a_lease_once_term_was_due(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
-	int64_t term = deadline_term_at(&t, 30000 * MS);
-	struct deadline_cell c;
+	struct terms t = terms_of(30000);
+	int64_t term = terms_term_at(&t, 30000 * MS);
+	struct expiry c;
 
 	(void)state;
-	deadline_cell_init(&c, &t, 30000 * MS);
-	assert_false(deadline_cell_extend(&c, 60000 * MS, term));
-	assert_int_equal(deadline_cell_end(&c), 30000 * MS);
-	assert_true(deadline_cell_extend(&c, 60000 * MS, term - 1));
+	expiry_init(&c, &t, 30000 * MS);
+	assert_false(expiry_extend(&c, 60000 * MS, term));
+	assert_int_equal(expiry_end(&c), 30000 * MS);
+	assert_true(expiry_extend(&c, 60000 * MS, term - 1));
 }
 
 static void
 a_lease_that_never_ends_is_never_due(void **state)
 {
 	const int64_t year = INT64_C(365) * 24 * 3600 * 1000 * MS;
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
+	struct terms t = terms_of(30000);
+	struct expiry c;
 
 	(void)state;
-	deadline_cell_init(&c, &t, DEADLINE_NEVER);
-	assert_true(deadline_cell_renew_at(&c) > 100 * year);
-	assert_true(deadline_cell_term_at(&c) > 100 * year);
-	assert_true(deadline_cell_end(&c) + 100 * year > 0);
-	assert_true(deadline_cell_extend(&c, DEADLINE_NEVER, 100 * year));
-	deadline_cell_move(&c, DEADLINE_NEVER);
-	assert_true(deadline_cell_end(&c) > 100 * year);
+	expiry_init(&c, &t, DEADLINE_NEVER);
+	assert_true(expiry_renew_at(&c) > 100 * year);
+	assert_true(expiry_term_at(&c) > 100 * year);
+	assert_true(expiry_end(&c) + 100 * year > 0);
+	assert_true(expiry_extend(&c, DEADLINE_NEVER, 100 * year));
+	expiry_move(&c, DEADLINE_NEVER);
+	assert_true(expiry_end(&c) > 100 * year);
 }
 
 /* A cell whose lease ends after 100 s, and three rehearsals, all the same. */
 static void
-rehearsed(struct deadline_cell *c, const struct deadline_terms *t, int64_t late,
+rehearsed(struct expiry *c, const struct terms *t, int64_t late,
     int64_t found)
 {
-	deadline_cell_init(c, t, 100000 * MS);
+	expiry_init(c, t, 100000 * MS);
 	for (int i = 0; i < 3; i++)
-		deadline_cell_rehearsed(c, late,
-		    (struct deadline_cost){ .elapsed = found });
+		expiry_rehearsed(c, late,
+		    (struct expiry_cost){ .elapsed = found });
 }
 
 static void
 a_host_that_stood_still_once_changes_no_instant(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
+	struct terms t = terms_of(30000);
+	struct expiry c;
 
 	(void)state;
 	rehearsed(&c, &t, 0, 0);
 	for (int i = 0; i < 4; i++) {
 		int64_t late = i == 0 ? 900 * MS : 0;
 
-		deadline_cell_rehearsed(&c, late,
-		    (struct deadline_cost){ .elapsed = late });
-		assert_int_equal(deadline_cell_term_at(&c),
-		    deadline_term_at(&t, 100000 * MS));
-		assert_int_equal(deadline_cell_kill_at(&c), 99700 * MS);
+		expiry_rehearsed(&c, late,
+		    (struct expiry_cost){ .elapsed = late });
+		assert_int_equal(expiry_term_at(&c),
+		    terms_term_at(&t, 100000 * MS));
+		assert_int_equal(expiry_kill_at(&c), 99700 * MS);
 	}
 }
 
 static void
 a_tree_that_has_grown_counts_at_once(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
+	struct terms t = terms_of(30000);
+	struct expiry c;
 
 	(void)state;
 	rehearsed(&c, &t, 0, 0);
-	deadline_cell_rehearsed(&c, 0,
-	    (struct deadline_cost){ .elapsed = 150 * MS, .used = 50 * MS });
-	assert_int_equal(deadline_cell_kill_at(&c), (99700 - 16 * 150) * MS);
+	expiry_rehearsed(&c, 0,
+	    (struct expiry_cost){ .elapsed = 150 * MS, .used = 50 * MS });
+	assert_int_equal(expiry_kill_at(&c), (99700 - 16 * 150) * MS);
 	/* Most of this one was a pause. */
 	rehearsed(&c, &t, 0, 0);
-	deadline_cell_rehearsed(&c, 0,
-	    (struct deadline_cost){ .elapsed = 900 * MS, .used = 1 * MS });
-	assert_int_equal(deadline_cell_kill_at(&c), (99700 - 16 * 4) * MS);
+	expiry_rehearsed(&c, 0,
+	    (struct expiry_cost){ .elapsed = 900 * MS, .used = 1 * MS });
+	assert_int_equal(expiry_kill_at(&c), (99700 - 16 * 4) * MS);
 }
 
 static void
 who_is_slow_to_stop_a_tree_begins_earlier(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
+	struct terms t = terms_of(30000);
+	struct expiry c;
 	int64_t earlier;
 
 	(void)state;
 	rehearsed(&c, &t, 10 * MS, 20 * MS);
-	earlier = 99700 * MS - deadline_cell_kill_at(&c);
+	earlier = 99700 * MS - expiry_kill_at(&c);
 	assert_true(earlier > 10 * 20 * MS);
-	assert_int_equal(deadline_term_at(&t, 100000 * MS) -
-	    deadline_cell_term_at(&c), earlier);
-	assert_false(deadline_cell_extend(&c, 0, deadline_cell_term_at(&c)));
-	assert_true(deadline_cell_extend(&c, 0, deadline_cell_term_at(&c) - 1));
+	assert_int_equal(terms_term_at(&t, 100000 * MS) -
+	    expiry_term_at(&c), earlier);
+	assert_false(expiry_extend(&c, 0, expiry_term_at(&c)));
+	assert_true(expiry_extend(&c, 0, expiry_term_at(&c) - 1));
 }
 
 /* However slow the host: what is sent when it is due has its time. */
 static void
 no_renewal_is_cut_short_for_a_large_tree(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
+	struct terms t = terms_of(30000);
+	struct expiry c;
 
 	(void)state;
 	rehearsed(&c, &t, 100 * MS, 10000 * MS);
-	assert_true(deadline_cell_term_at(&c) >=
-	    deadline_cell_renew_at(&c) + 100 * MS + t.io);
+	assert_true(expiry_term_at(&c) >=
+	    expiry_renew_at(&c) + 100 * MS + t.io);
 	rehearsed(&c, &t, 10000 * MS, 10000 * MS);
-	assert_int_equal(deadline_cell_term_at(&c),
-	    deadline_term_at(&t, 100000 * MS));
+	assert_int_equal(expiry_term_at(&c),
+	    terms_term_at(&t, 100000 * MS));
 }
 
 static void
@@ -247,19 +248,19 @@ the_ttl_that_is_named_to_a_slow_host_is_enough(void **state)
 	(void)state;
 	srandom(1);
 	for (int i = 0; i < 10000; i++) {
-		struct deadline_terms t = terms_of(1001 + random() % 60000);
+		struct terms t = terms_of(1001 + random() % 60000);
 		int64_t late = random() % (20 * MS);
 		int64_t found = random() % (1000 * MS), ttl;
-		struct deadline_cell c;
+		struct expiry c;
 
 		rehearsed(&c, &t, late, found);
-		ttl = deadline_cell_needs_ttl_ms(&c);
+		ttl = expiry_needs_ttl_ms(&c);
 		if (ttl == 0)
 			continue;
 		assert_true(ttl * MS > t.ttl);
 		t = terms_of(ttl);
 		rehearsed(&c, &t, late, found);
-		assert_int_equal(deadline_cell_needs_ttl_ms(&c), 0);
+		assert_int_equal(expiry_needs_ttl_ms(&c), 0);
 	}
 }
 
@@ -284,21 +285,21 @@ for_random_terms_the_order_of_instants_holds(void **state)
 	srandom(1);
 	for (int i = 0; i < 100000; i++) {
 		int64_t ttl = 1001 + random() % 100000000;
-		struct deadline_terms t;
+		struct terms t;
 		int64_t sent = random(), end;
-		struct deadline_cell c;
+		struct expiry c;
 
-		deadline_terms(&t, ttl, random() % 2 ? random() % ttl : -1,
+		terms_init(&t, ttl, random() % 2 ? random() % ttl : -1,
 		    random() % 2 ? 1 + random() % ttl : -1);
-		if (!deadline_terms_fit(&t))
+		if (!terms_fit(&t))
 			continue;
-		end = deadline_lease(&t, sent);
+		end = terms_lease_end(&t, sent);
 		assert_true(end < sent + t.ttl);
-		deadline_cell_init(&c, &t, end);
-		assert_true(deadline_cell_kill_at(&c) < end);
-		assert_true(deadline_cell_term_at(&c) <=
-		    deadline_cell_kill_at(&c));
-		assert_true(deadline_may_start(&t, end,
+		expiry_init(&c, &t, end);
+		assert_true(expiry_kill_at(&c) < end);
+		assert_true(expiry_term_at(&c) <=
+		    expiry_kill_at(&c));
+		assert_true(terms_may_start(&t, end,
 		    sent + t.renew + t.io));
 	}
 }
@@ -306,7 +307,7 @@ for_random_terms_the_order_of_instants_holds(void **state)
 static void
 short_and_long_leases_have_their_own_defaults(void **state)
 {
-	struct deadline_terms t = terms_of(3000);
+	struct terms t = terms_of(3000);
 
 	(void)state;
 	assert_int_equal(t.ttl, 3000 * MS);
@@ -324,10 +325,10 @@ short_and_long_leases_have_their_own_defaults(void **state)
 static bool
 fits(int64_t ttl_ms, int64_t kill_after_ms, int64_t io_ms)
 {
-	struct deadline_terms t;
+	struct terms t;
 
-	deadline_terms(&t, ttl_ms, kill_after_ms, io_ms);
-	return deadline_terms_fit(&t);
+	terms_init(&t, ttl_ms, kill_after_ms, io_ms);
+	return terms_fit(&t);
 }
 
 static void
@@ -335,10 +336,10 @@ given_times_are_kept_and_must_fit_the_lease(void **state)
 {
 	/* The lease without drift, renewal and twice the slack. */
 	const int64_t room = 30000 - 302 - 3000 - 2 * 300;
-	struct deadline_terms t;
+	struct terms t;
 
 	(void)state;
-	deadline_terms(&t, 30000, 0, 7);
+	terms_init(&t, 30000, 0, 7);
 	assert_int_equal(t.kill_after, 0);
 	assert_int_equal(t.io, 7 * MS);
 	assert_true(fits(30000, room - 2001, 2000));
@@ -352,61 +353,61 @@ given_times_are_kept_and_must_fit_the_lease(void **state)
 static void
 a_lease_grows_only_if_the_outage_is_longer_than_it_survives(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
+	struct terms t = terms_of(30000);
 
 	(void)state;
-	assert_false(deadline_terms_cover(&t, 21398));
-	assert_true(deadline_terms_cover(&t, 21399));
+	assert_false(terms_cover(&t, 21398));
+	assert_true(terms_cover(&t, 21399));
 	assert_int_equal(t.ttl, 31000 * MS);
 	assert_int_equal(t.slack, 310 * MS);
 	t = terms_of(300000);
-	assert_false(deadline_terms_cover(&t, 400000));
+	assert_false(terms_cover(&t, 400000));
 }
 
 static void
 a_renewal_is_due_one_interval_after_the_request_was_sent(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
+	struct terms t = terms_of(30000);
+	struct expiry c;
 
 	(void)state;
-	deadline_cell_init(&c, &t, deadline_lease(&t, 500 * MS));
-	assert_int_equal(deadline_cell_renew_at(&c), 3500 * MS);
+	expiry_init(&c, &t, terms_lease_end(&t, 500 * MS));
+	assert_int_equal(expiry_renew_at(&c), 3500 * MS);
 }
 
 static void
 only_renewals_that_move_the_deadline_are_counted(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c = { .advisory = true, .extended = 9 };
+	struct terms t = terms_of(30000);
+	struct expiry c = { .advisory = true, .extended = 9 };
 
 	(void)state;
-	deadline_cell_init(&c, &t, 30000 * MS);
+	expiry_init(&c, &t, 30000 * MS);
 	assert_false(c.advisory);
-	assert_true(deadline_cell_extend(&c, 30000 * MS, 0));
+	assert_true(expiry_extend(&c, 30000 * MS, 0));
 	assert_int_equal(c.extended, 0);
-	assert_true(deadline_cell_extend(&c, 30000 * MS + 1, 0));
+	assert_true(expiry_extend(&c, 30000 * MS + 1, 0));
 	assert_int_equal(c.extended, 1);
-	deadline_cell_move(&c, 50000 * MS);
-	deadline_cell_move(&c, 40000 * MS);
-	assert_int_equal(deadline_cell_end(&c), 50000 * MS);
+	expiry_move(&c, 50000 * MS);
+	expiry_move(&c, 40000 * MS);
+	assert_int_equal(expiry_end(&c), 50000 * MS);
 }
 
 static void
 an_advisory_lease_ends_but_its_command_is_not_stopped(void **state)
 {
 	const int64_t century = INT64_C(36500) * 24 * 3600 * 1000 * MS;
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
+	struct terms t = terms_of(30000);
+	struct expiry c;
 
 	(void)state;
-	deadline_cell_init(&c, &t, 30000 * MS);
-	assert_int_equal(deadline_cell_dead_at(&c), 30000 * MS);
+	expiry_init(&c, &t, 30000 * MS);
+	assert_int_equal(expiry_dead_at(&c), 30000 * MS);
 	c.advisory = true;
-	assert_int_equal(deadline_cell_end(&c), 30000 * MS);
-	assert_true(deadline_cell_dead_at(&c) > century);
-	assert_true(deadline_cell_term_at(&c) > century);
-	assert_true(deadline_cell_kill_at(&c) > century);
+	assert_int_equal(expiry_end(&c), 30000 * MS);
+	assert_true(expiry_dead_at(&c) > century);
+	assert_true(expiry_term_at(&c) > century);
+	assert_true(expiry_kill_at(&c) > century);
 }
 
 static void
@@ -422,22 +423,22 @@ the_median_of_three_rehearsals_decides_when_to_stop(void **state)
 		{ .ms = 1, .median_ms = 5 },
 		{ .ms = 40, .median_ms = 5 },
 	};
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell late, slow;
+	struct terms t = terms_of(30000);
+	struct expiry late, slow;
 
 	(void)state;
 	rehearsed(&late, &t, 0, 0);
 	rehearsed(&slow, &t, 0, 0);
 	for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++) {
-		const struct deadline_cost none = { 0 };
-		const struct deadline_cost walk = { .elapsed =
+		const struct expiry_cost none = { 0 };
+		const struct expiry_cost walk = { .elapsed =
 							steps[i].ms * MS };
 
-		deadline_cell_rehearsed(&late, steps[i].ms * MS, none);
-		deadline_cell_rehearsed(&slow, 0, walk);
-		assert_int_equal(deadline_cell_kill_at(&late),
+		expiry_rehearsed(&late, steps[i].ms * MS, none);
+		expiry_rehearsed(&slow, 0, walk);
+		assert_int_equal(expiry_kill_at(&late),
 		    (99700 - 4 * steps[i].median_ms) * MS);
-		assert_int_equal(deadline_cell_kill_at(&slow),
+		assert_int_equal(expiry_kill_at(&slow),
 		    (99700 - 16 * steps[i].median_ms) * MS);
 	}
 }
@@ -448,17 +449,17 @@ the_median_of_three_rehearsals_decides_when_to_stop(void **state)
 static void
 the_latest_of_three_wake_ups_is_reserved_for_the_renewal(void **state)
 {
-	const struct deadline_cost huge = { .elapsed = 10000 * MS };
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
+	const struct expiry_cost huge = { .elapsed = 10000 * MS };
+	struct terms t = terms_of(30000);
+	struct expiry c;
 
 	(void)state;
 	rehearsed(&c, &t, 0, huge.elapsed);
 	for (int i = 0; i < 4; i++) {
 		int64_t reserved_ms = i < 3 ? 4 * 100 : 0;
 
-		deadline_cell_rehearsed(&c, i == 0 ? 100 * MS : 0, huge);
-		assert_int_equal(deadline_cell_term_at(&c),
+		expiry_rehearsed(&c, i == 0 ? 100 * MS : 0, huge);
+		assert_int_equal(expiry_term_at(&c),
 		    (99700 - SPARE_MS + reserved_ms) * MS);
 	}
 }
@@ -466,19 +467,19 @@ the_latest_of_three_wake_ups_is_reserved_for_the_renewal(void **state)
 static void
 a_longer_ttl_is_named_as_soon_as_stopping_does_not_fit(void **state)
 {
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
+	struct terms t = terms_of(30000);
+	struct expiry c;
 
 	(void)state;
 	rehearsed(&c, &t, 0, SPARE_MS * MS / 16);
-	assert_int_equal(deadline_cell_needs_ttl_ms(&c), 0);
+	assert_int_equal(expiry_needs_ttl_ms(&c), 0);
 	rehearsed(&c, &t, 0, SPARE_MS * MS / 16 + 1);
-	assert_int_equal(deadline_cell_needs_ttl_ms(&c),
-	    deadline_smallest_ttl_ms(SPARE_MS + 1, -1));
-	deadline_terms(&t, 30000, -1, 9000);
+	assert_int_equal(expiry_needs_ttl_ms(&c),
+	    terms_smallest_ttl_ms(SPARE_MS + 1, -1));
+	terms_init(&t, 30000, -1, 9000);
 	rehearsed(&c, &t, 10 * MS, 2000 * MS);
-	assert_int_equal(deadline_cell_needs_ttl_ms(&c),
-	    deadline_smallest_ttl_ms(16 * 2000 + 8 * 10 + 1, 9000));
+	assert_int_equal(expiry_needs_ttl_ms(&c),
+	    terms_smallest_ttl_ms(16 * 2000 + 8 * 10 + 1, 9000));
 }
 
 static int64_t

@@ -24,7 +24,7 @@ set_up(void **state)
 {
 	(void)state;
 	doctor_facts_init(&k);
-	deadline_terms(&k.terms, 30000, -1, -1);
+	terms_init(&k.terms, 30000, -1, -1);
 	snprintf(k.endpoint, sizeof(k.endpoint), "db1:6379");
 	snprintf(k.peer, sizeof(k.peer), "192.0.2.7");
 	memset(&f, 'x', sizeof(f));

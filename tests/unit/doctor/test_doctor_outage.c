@@ -54,7 +54,7 @@ check_row(const struct row *row)
 	struct doctor_finding finding = { 0 };
 	bool warns = row->advice != NULL;
 
-	deadline_terms(&facts.terms, 30000, -1, -1);
+	terms_init(&facts.terms, 30000, -1, -1);
 	doctor_judge_outage(&facts, &finding);
 	assert_string_equal(finding.text, row->text);
 	assert_string_equal(finding.advice, warns ? row->advice : "");
@@ -76,7 +76,7 @@ outage_finding(struct doctor_facts facts, int64_t ttl_ms, int64_t kill_after_ms,
 	facts.failover = (struct failover){
 		.outage_ms = failover_ms, .setting = "timeout", .setting_ms = 9
 	};
-	deadline_terms(&facts.terms, ttl_ms, kill_after_ms, -1);
+	terms_init(&facts.terms, ttl_ms, kill_after_ms, -1);
 	doctor_judge_outage(&facts, &finding);
 	assert_string_equal(finding.check, "outage");
 	return finding;

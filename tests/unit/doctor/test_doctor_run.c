@@ -112,7 +112,7 @@ prepare(const char *url)
 		.connect_ns = CONNECT_MS * DEADLINE_MS,
 		.found = found,
 		.arg = findings };
-	deadline_terms(&doctor.terms, 30000, -1, IO_MS);
+	terms_init(&doctor.terms, 30000, -1, IO_MS);
 	stub.trial = (struct trial){ 0 };
 	stub_backend.can = 0;
 	text_empty(&stub.calls);

@@ -81,7 +81,7 @@ fresh(const struct lock_backend *backend, int servers)
 		.limit = 1,
 		.poll_ms = -1,
 		.signal_ms = 1000 };
-	deadline_terms(&want.terms, 30000, -1, -1);
+	terms_init(&want.terms, 30000, -1, -1);
 }
 
 static const struct session_settings fixture_settings = { .url = fake.urls,

@@ -131,7 +131,7 @@ scripted_perform(
 		    s->status != 0 ? s->status : STATUS_UNAVAILABLE, "%s",
 		    s->why);
 	if (s->result == RESULT_OK)
-		l->lease_end = deadline_lease(&l->want.terms, began);
+		l->lease_end = terms_lease_end(&l->want.terms, began);
 	fake.event_at = deadline_after_ms(s->event_ms > 0 ? s->event_ms : -1);
 	fake.unsettled = s->unsettled;
 	return s->result;

@@ -50,7 +50,7 @@ TEST(a_lease_covers_its_schedule_and_a_failover_and_has_a_margin)
 		struct lock_request want = leases[i].want;
 		struct schedule schedule = {};
 
-		deadline_terms(&want.terms, 30'000, -1, -1);
+		terms_init(&want.terms, 30'000, -1, -1);
 		want.due_ms = INT64_C(20'000) * 86'400'000;
 		if (leases[i].schedule != nullptr) {
 			assert_int_equal(

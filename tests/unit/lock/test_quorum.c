@@ -559,7 +559,7 @@ TEST(a_holder_warns_once_of_a_server_that_is_not_just_restarting)
 
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		attempt("yyy", RESULT_OK);
-		deadline_terms(&lock->want.terms, rows[i].ttl_ms, -1, -1);
+		terms_init(&lock->want.terms, rows[i].ttl_ms, -1, -1);
 		vote("key_renew", "yyd");
 		assert_string_equal(warning_at(0), "");
 		assert_string_equal(warning_at(rows[i].quiet_ms - 1), "");

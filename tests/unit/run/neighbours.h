@@ -64,14 +64,13 @@ setpgid(pid_t pid, pid_t group)
 }
 int
 command_start(struct workload *w, const struct command *c,
-    struct command_state *state, const struct deadline_cell *lease,
-    struct failure *f)
+    struct command_state *state, const struct expiry *lease, struct failure *f)
 {
 	return 0;
 }
 bool
 command_retries_fork(
-    const struct command *c, const struct deadline_cell *lease, int error)
+    const struct command *c, const struct expiry *lease, int error)
 {
 	return false;
 }
@@ -121,7 +120,7 @@ relay_close_streams(const int streams[static 2])
 	called("streams");
 }
 struct renewal *
-renewal_new(struct lock *lock, struct deadline_cell *lease,
+renewal_new(struct lock *lock, struct expiry *lease,
     const struct plan_policy *policy, struct renewal_report *report,
     struct failure *f)
 {
@@ -177,7 +176,7 @@ signals_next(struct signals *s, struct signals_event *event)
 	return event->number != 0;
 }
 void
-survey_run(struct workload *w, struct survey *s, struct deadline_cell *lease)
+survey_run(struct workload *w, struct survey *s, struct expiry *lease)
 {
 	called(lease != NULL ? "rehearse" : "survey");
 }

@@ -59,7 +59,7 @@ behaves_as(const struct row *row, bool advisory)
 	struct page *page;
 	unsigned signals;
 
-	deadline_terms(&policy.terms, 30000, -1, -1);
+	terms_init(&policy.terms, 30000, -1, -1);
 	page = page_new(&policy, policy.terms.ttl);
 	assert_non_null(page);
 	step(page, &plan, start, start.began);

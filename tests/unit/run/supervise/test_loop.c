@@ -132,7 +132,7 @@ survivors_publish(struct loop *l)
 }
 
 struct renewal *
-renewal_new(struct lock *lock, struct deadline_cell *lease,
+renewal_new(struct lock *lock, struct expiry *lease,
     const struct plan_policy *policy, struct renewal_report *report,
     struct failure *f)
 {

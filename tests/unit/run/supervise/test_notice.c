@@ -111,8 +111,8 @@ prepare(const struct row *row)
 	memset(&t, 0, sizeof(t));
 	clock_now = MS(100000);
 	t.policy = row->policy;
-	deadline_terms(&t.policy.terms, 30000, -1, -1);
-	deadline_cell_init(&t.page.lease, &t.policy.terms, MS(112000));
+	terms_init(&t.policy.terms, 30000, -1, -1);
+	expiry_init(&t.page.lease, &t.policy.terms, MS(112000));
 	t.backend.can = LOCK_HAS_OWNERS | LOCK_HAS_SURVIVORS;
 	t.lock = (struct lock){ .backend = &t.backend, .want.name = "job" };
 	t.work.kind = t.policy.foreground ? &command : &script;
@@ -302,7 +302,7 @@ TEST(a_lease_that_is_too_short_for_the_job_is_reported_once)
 
 	prepare(&(struct row){ .policy = { COMMAND }, .todo = PLAN_SAY_SLOW });
 	t.page.lease.stopping = MS(600000);
-	ttl_ms = deadline_cell_needs_ttl_ms(&t.page.lease);
+	ttl_ms = expiry_needs_ttl_ms(&t.page.lease);
 	t.loop.actions.todo = 0;
 	notice_actions(&t.loop);
 	check_transcript("not asked", NULL);

@@ -61,7 +61,7 @@ simulate(struct plan_policy policy)
 {
 	long played = 0;
 
-	deadline_terms(&policy.terms, TTL_MS, -1, -1);
+	terms_init(&policy.terms, TTL_MS, -1, -1);
 	if (policy.stop_timeout == 0)
 		policy.stop_timeout = policy.terms.kill_after;
 	/* The defaults have this ratio. */
@@ -171,7 +171,7 @@ TEST(a_replacement_repeats_the_reaction_to_a_loss)
 					.kill_at = 3 * WORLD_SECOND,
 					.end = 4 * WORLD_SECOND } };
 
-	deadline_terms(&policy.terms, TTL_MS, -1, -1);
+	terms_init(&policy.terms, TTL_MS, -1, -1);
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct plan plan = plan_new(&policy, false);
 

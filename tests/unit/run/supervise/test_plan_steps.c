@@ -37,7 +37,7 @@ struct row {
 static const struct plan_lease lease = {
 	.term_at = MS(20000), .kill_at = MS(25000), .end = MS(26000)
 };
-static const struct deadline_terms terms = { .ttl = MS(30000),
+static const struct terms terms = { .ttl = MS(30000),
 	.slack = MS(400),
 	.kill_after = MS(5000),
 	.io = MS(2000) };

@@ -122,7 +122,7 @@ static enum plan_lock
 end(const struct job_end *e)
 {
 	static const struct loop_role role = { .say = say };
-	const struct deadline_terms terms = { .io = MS(2000) };
+	const struct terms terms = { .io = MS(2000) };
 
 	clock_now = NOW;
 	t = (struct fixture){ .ending = e,
@@ -147,7 +147,7 @@ end(const struct job_end *e)
 		    .why.status = STATUS_LOST } };
 	t.loop.plan.policy = &e->policy;
 	failure_set(&t.page.failure, STATUS_OS, "cannot fork");
-	deadline_cell_init(&t.page.lease, &terms,
+	expiry_init(&t.page.lease, &terms,
 	    NOW + (e->lease != 0 || e->lease_ends ? e->lease : MS(12000)));
 	return release_lock(&t.loop);
 }

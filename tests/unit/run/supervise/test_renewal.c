@@ -18,6 +18,7 @@
 
 #include "base/os/task.h"
 #include "lock/backend.h"
+#include "lock/expiry.h"
 #include "run/session.h"
 #include "run/transcript.h"
 #include "support/clock.h"
@@ -50,7 +51,7 @@ static struct fixture {
 	struct row row;
 	struct lock lock;
 	struct session session;
-	struct deadline_cell lease;
+	struct expiry lease;
 	struct renewal *renewal;
 	struct answer reply;
 	int renewals, listens, socket;
@@ -128,7 +129,7 @@ receive_call(struct lock *lock, const struct lock_call *call)
 	if (*count < REPLIES)
 		t.reply = (renews ? t.row.renewals : t.row.listens)[(*count)++];
 	if (renews && t.reply.result == RESULT_OK)
-		lock->lease_end = deadline_lease(&lock->want.terms, clock_now);
+		lock->lease_end = terms_lease_end(&lock->want.terms, clock_now);
 	if (clock_now >= AT(t.row.wake))
 		t.row.wake = 0;
 	eventfd_read(t.socket, &unread);
@@ -176,8 +177,8 @@ prepare(const struct row *row)
 	if (row->cancel == 0)
 		t.row.cancel = 1500;
 	clock_now = AT(row->start != 0 ? row->start : 75);
-	deadline_terms(&t.lock.want.terms, 30000, -1, -1);
-	deadline_cell_init(&t.lease, &t.lock.want.terms, AT(END_MS));
+	terms_init(&t.lock.want.terms, 30000, -1, -1);
+	expiry_init(&t.lease, &t.lock.want.terms, AT(END_MS));
 	t.lease.advisory = row->advisory;
 	t.renewal = renewal_new(&t.lock, &t.lease,
 	    &(struct plan_policy){ .warn_only = row->warns }, NULL, NULL);
@@ -282,7 +283,7 @@ TEST(a_lease_is_renewed_at_each_interval)
 
 	play(rows, COUNT(rows));
 	play(rows, 1);
-	assert_int_equal(deadline_cell_end(&t.lease), AT(6075 + END_MS));
+	assert_int_equal(expiry_end(&t.lease), AT(6075 + END_MS));
 	assert_int_equal(t.lease.extended, 3);
 }
 

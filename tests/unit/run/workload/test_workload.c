@@ -18,6 +18,7 @@
 #include "base/os/kernel.h"
 #include "base/os/signals.h"
 #include "lock/backend.h"
+#include "lock/expiry.h"
 #include "run/child.h"
 #include "run/members/clients.h"
 #include "run/session.h"
@@ -39,7 +40,7 @@ static struct fixture {
 	struct workload_stopped record;
 	struct command command;
 	struct command_state state;
-	struct deadline_cell lease;
+	struct expiry lease;
 	struct signals signals;
 	struct scheduling scheduling;
 	struct failure failure;
@@ -58,7 +59,7 @@ set_up(void **state)
 {
 	static char shell[] = "/bin/sh", option[] = "-c", script[] = "exit 3";
 	static struct tree tree;
-	struct deadline_terms terms;
+	struct terms terms;
 
 	(void)state;
 	memset(&tree, 0, sizeof(tree));
@@ -75,8 +76,8 @@ set_up(void **state)
 		    .signals = &t.signals,
 		    .scheduling = &t.scheduling } };
 	clock_now = NOW;
-	deadline_terms(&terms, 30000, -1, -1);
-	deadline_cell_init(&t.lease, &terms, deadline_lease(&terms, NOW));
+	terms_init(&terms, 30000, -1, -1);
+	expiry_init(&t.lease, &terms, terms_lease_end(&terms, NOW));
 	return 0;
 }
 
@@ -99,7 +100,7 @@ check_failure(int status, const char *what, int error)
 
 TEST(a_command_starts_only_before_term_is_due)
 {
-	clock_now = deadline_cell_term_at(&t.lease);
+	clock_now = expiry_term_at(&t.lease);
 	assert_int_equal(start(), -1);
 	assert_int_equal(t.failure.status, STATUS_UNAVAILABLE);
 	assert_false(t.state.executing);
@@ -361,7 +362,7 @@ TEST(surveys_get_rarer_with_age_and_cost_and_denser_before_term)
 		t.walk_takes = MS(rows[i].takes);
 		t.walk_uses = MS(rows[i].uses);
 		t.lease.end +=
-		    NOW + MS(rows[i].left) - deadline_cell_term_at(&t.lease);
+		    NOW + MS(rows[i].left) - expiry_term_at(&t.lease);
 		survey_run(&t.work, &s, rows[i].left != 0 ? &t.lease : NULL);
 		CHECK(rows[i].name, s.at - clock_now, MS(rows[i].pause));
 		CHECK(rows[i].name, t.lease.late, MS(rows[i].late));
@@ -388,7 +389,7 @@ TEST(the_measured_stop_time_leaves_out_the_judge)
 {
 	const struct workload_kind slow = { .adopted = true,
 		.tree = find_slowly };
-	struct deadline_cell expected = t.lease;
+	struct expiry expected = t.lease;
 	struct survey s = { .began = NOW, .at = NOW };
 
 	t.work = (struct workload){ .kind = &slow,
@@ -401,8 +402,8 @@ TEST(the_measured_stop_time_leaves_out_the_judge)
 	for (int i = 0; i < 2; i++) {
 		s.at = clock_now;
 		survey_run(&t.work, &s, &t.lease);
-		deadline_cell_rehearsed(&expected, 0,
-		    (struct deadline_cost){
+		expiry_rehearsed(&expected, 0,
+		    (struct expiry_cost){
 			.elapsed = t.walk_takes, .used = t.walk_uses });
 		assert_int_equal(t.lease.stopping, expected.stopping);
 	}

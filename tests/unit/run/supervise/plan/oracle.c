@@ -596,7 +596,7 @@ check_stopping(struct oracle *o, const struct world *w, int64_t until)
 static void
 check_holding(struct oracle *o, const struct world *w, int64_t until)
 {
-	const struct deadline_terms *t = &w->policy->terms;
+	const struct terms *t = &w->policy->terms;
 	bool lingers = has_detached(o, w) && until > o->return_at;
 
 	/* design.md: what cannot be killed keeps the lock */
@@ -639,7 +639,7 @@ is_over(const struct oracle *o, const struct world *w)
 static void
 check_deadlines_of_hang(struct oracle *o, const struct world *w, int64_t until)
 {
-	const struct deadline_terms *t = &w->policy->terms;
+	const struct terms *t = &w->policy->terms;
 	unsigned running =
 	    w->in_exec ? PROCESSES_MAIN : guarded(o, w) & ~w->job.got_kill;
 	/* The front needs two looks, and a moment for the keeper to die. */

@@ -18,15 +18,15 @@ world_new(
 enum server_lock
 world_renew(struct world *w, bool stopping)
 {
-	const struct deadline_terms *t = &w->policy->terms;
+	const struct terms *t = &w->policy->terms;
 	int64_t from = w->policy->losable ? w->now : DEADLINE_NEVER / 2;
-	int64_t end = deadline_lease(t, from);
+	int64_t end = terms_lease_end(t, from);
 	enum server_lock found =
 	    server_renew(&w->server, from + t->ttl, stopping);
 
 	if (found == SERVER_HELD) {
 		w->renew_at = from + t->renew;
-		w->lease = (struct plan_lease){ deadline_term_at(t, end),
+		w->lease = (struct plan_lease){ terms_term_at(t, end),
 			end - t->slack, end };
 	}
 	return found;

@@ -98,6 +98,9 @@ sweep() {
 @test "wherever the heap ends, a run says so in one line, with 71" { sweep sh -c 'exec "$NETFLOCK" "$lock" true'; }
 @test "wherever the heap ends, acquire --pid says so in one line, with 71" { sweep sh -c '"$NETFLOCK" acquire --pid $$ "$lock"; exit'; }
 @test "wherever the heap ends, a descriptor's call says so in one line, with 71" { sweep sh -c 'exec "$NETFLOCK" 9 9>"$lock"'; }
+@test "wherever the heap ends, a key lock says so in one line, with 71" { sweep sh -c 'exec "$NETFLOCK" --protocol redis-py "$lock" true'; }
+@test "wherever the heap ends, portalocker says so in one line, with 71" { sweep sh -c 'exec "$NETFLOCK" --protocol portalocker "$lock" true'; }
+@test "wherever the heap ends, a file lock says so in one line, with 71" { sweep sh -c 'exec "$NETFLOCK" --url "file://$PWD" "job${lock##*/}" true'; }
 
 # ------------------------------------------------------------------------------------------------------- the supervisors
 

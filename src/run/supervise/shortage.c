@@ -7,6 +7,7 @@
 
 #include "base/error/memory.h"
 #include "base/error/status.h"
+#include "base/os/signals.h"
 #include "run/supervise/loop.h"
 #include "run/workload/published.h"
 #include "run/workload/script_stderr.h"
@@ -23,8 +24,10 @@ static _Atomic bool thread_waits;
 static bool
 has_successor(const struct loop *l)
 {
+	/* The plan may not know yet that the keeper has closed the channel. */
 	if (l->plan.front)
-		return l->plan.stage == PLAN_WATCHING;
+		return l->plan.stage == PLAN_WATCHING &&
+		       poll(&(struct pollfd){ .fd = l->channel }, 1, 0) == 0;
 	return getppid() == l->job.page->front && !plan_lingers(&l->plan);
 }
 
@@ -75,8 +78,10 @@ prepare_exit(void)
 
 	if (is_second || !has_successor(loop))
 		kill_job(loop);
-	if (!loop->plan.front) /* design.md: keeper output */
-		_exit(STATUS_OS);
+	if (!loop->plan.front) {
+		signals_tell_parent(job->page->front, SIGCONT);
+		_exit(STATUS_OS); /* design.md: keeper output */
+	}
 	if (!loop->plan.policy->foreground && !job->attended)
 		script_stderr_borrow(&job->work->observer, job->script_stderr);
 }

@@ -174,6 +174,32 @@ one_keeper() {
 	assert_ended 137 out-of-memory
 }
 
+@test "a script's keeper beside a stopped front: the front is continued, and replaces it" {
+	local keeper
+	start script "$WORK"
+	keeper=$(the_keeper)
+	stop_process "$(the_front)"
+	queue_rival
+	short_of_memory "$keeper"
+	wait_until has_other_keeper "$keeper"
+	for _ in 1 2; do wait_for_renewal; done
+	waiters_are 1 "$lock"
+	kill -KILL "$JOB" $(named sleep)
+	finish "$RIVAL"
+	assert_status 0
+}
+
+@test "a command's front, just after its keeper was killed: it kills the job before it exits" {
+	start command "$WORK" --log json --stop-timeout 10m
+	stop_process "$JOB"
+	netflock reset -q "$lock"
+	wait_for_file term
+	queue_rival
+	short_of_memory netflock
+	kill -KILL "$(the_keeper)"
+	assert_ended 71 out-of-memory
+}
+
 # front_after_keeper FORM STATUS: the front finds a message to print, and no keeper.
 front_after_keeper() {
 	local front keeper

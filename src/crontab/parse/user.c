@@ -25,15 +25,15 @@ load(struct users *u)
 	const struct passwd *entry;
 	uid_t caller = geteuid();
 
-	strings_add(caller == 0 ? &u->own : &u->others, "root");
+	text_put(caller == 0 ? &u->own : &u->others, " root ");
 	while (file != NULL && (entry = fgetpwent(file)) != NULL)
-		strings_add(entry->pw_uid == caller ? &u->own : &u->others,
-		    entry->pw_name);
+		text_format(entry->pw_uid == caller ? &u->own : &u->others,
+		    " %s ", entry->pw_name);
 	if (file != NULL)
 		(void)fclose(file);
-	if (u->own.count == 0 && u->login != NULL &&
-	    !strings_has(&u->others, u->login))
-		strings_add(&u->own, u->login);
+	if (u->own.len == 0 && u->login != NULL &&
+	    !span_is_listed(text_string(&u->others), span_of(u->login)))
+		text_format(&u->own, " %s ", u->login);
 	u->loaded = true;
 }
 
@@ -70,18 +70,16 @@ is_second_command(const struct users *u, struct span word, const char *path)
 }
 
 static bool
-has_user(const struct strings *users, struct span word)
+is_caller(const struct users *u, struct span word)
 {
-	for (size_t i = 0; i < users->count; i++)
-		if (span_is(word, users->all[i]))
-			return true;
-	return false;
+	return span_is_listed(text_string(&u->own), word);
 }
 
 static bool
 is_known(const struct users *u, struct span word)
 {
-	return has_user(&u->own, word) || has_user(&u->others, word);
+	return is_caller(u, word) ||
+	       span_is_listed(text_string(&u->others), word);
 }
 
 static bool
@@ -135,14 +133,13 @@ user_take_field(
 		return USER_CALLER;
 	if (!u->loaded)
 		load(u);
-	if (has_flag && has_user(&u->own, first) &&
-	    !begins_command(first, path))
+	if (has_flag && is_caller(u, first) && !begins_command(first, path))
 		return USER_BEFORE_FLAG;
 	if (has_flag || !is_user(u, first, second, path))
 		return doubt(u, first, second, path, f);
 	u->has_fields = true;
 	*command = rest;
-	if (has_user(&u->own, first))
+	if (is_caller(u, first))
 		return USER_CALLER;
 	failure_set(f, STATUS_CONFIG,
 	    "'%.*s' is another user, and netflock changes no user (move this "
@@ -155,8 +152,8 @@ user_take_field(
 void
 user_free(struct users *u)
 {
-	strings_free(&u->own);
-	strings_free(&u->others);
+	text_free(&u->own);
+	text_free(&u->others);
 }
 
 void
@@ -165,7 +162,8 @@ user_find_name(char *dst, size_t size)
 	struct users u = { .login = NULL };
 
 	load(&u);
-	if (u.own.count > 0)
-		snprintf(dst, size, "%s", u.own.all[0]);
+	if (u.own.len > 0)
+		snprintf(dst, size, "%.*s", (int)strcspn(u.own.data + 1, " "),
+		    u.own.data + 1);
 	user_free(&u);
 }

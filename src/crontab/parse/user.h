@@ -9,7 +9,8 @@
 #ifndef CRONTAB_USER_H
 #define CRONTAB_USER_H
 
-#include "base/text/strings.h"
+#include "base/text/span.h"
+#include "base/text/text.h"
 
 struct failure;
 
@@ -18,7 +19,7 @@ struct users {
 	bool thorough;	   /* report the doubtful cases, which takes time */
 	bool has_fields;   /* an earlier line has a user field */
 	bool loaded;
-	struct strings own, others; /* the names of the caller, and the rest */
+	struct text own, others; /* names, each between blanks */
 };
 
 enum user_field {

@@ -438,9 +438,8 @@ check_field(const struct field_case *row, bool thorough)
 		    "remove it",
 		    len, row->command, row->doubt);
 	}
-	strings_add(&u.own, "me");
-	strings_add(&u.others, "ann");
-	strings_add(&u.others, "git");
+	text_put(&u.own, " me ");
+	text_put(&u.others, " ann  git ");
 	if (user_take_field(&u, &command, ".", &f) != expected ||
 	    u.has_fields != (row->has_fields || row->rest != NULL))
 		fail_msg("%s", row->command);

@@ -61,8 +61,8 @@ put_finding(struct printing *p, const struct doctor_finding *f)
 
 	text_format(&line, "%-*s  %s: ", LEVEL_WIDTH,
 	    doctor_level_word(f->level), f->check);
-	PRINT(&line, AS_TEXT(f->text), f->advice[0] != '\0' ? "; " : "",
-	    AS_TEXT(f->advice));
+	PRINT(&line, span_of(f->text), f->advice[0] != '\0' ? "; " : "",
+	    span_of(f->advice));
 	wrap_line(&p->out, &line, print_width(p->query.caller),
 	    LEVEL_WIDTH + 2);
 	text_free(&line);
@@ -215,9 +215,9 @@ show_setting(struct printing *p, const struct options_setting *s, size_t width)
 	text_escape(&line, s->value, strlen(s->value));
 	columns = utf8_columns(text_string(&line), line.len);
 	text_pad(&line, 2 + (columns < end ? end - columns : 0));
-	PRINT(&line, AS_TEXT(s->from));
+	PRINT(&line, span_of(s->from));
 	if (s->note[0] != '\0')
-		PRINT(&line, " (", AS_TEXT(s->note), ")");
+		PRINT(&line, " (", span_of(s->note), ")");
 	wrap_line(&p->out, &line, room, indent);
 	text_free(&line);
 }

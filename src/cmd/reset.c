@@ -175,7 +175,7 @@ retire_name(struct reset *reset, const char *name, struct failure *f)
 		suggest_note(&reset->unknown, name);
 		return CMD_NO;
 	}
-	PRINT(&r->out, AS_TEXT(name), ": retired\n");
+	PRINT(&r->out, span_of(name), ": retired\n");
 	return STATUS_OK;
 }
 

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/error/memory.h"
 #include "base/message.h"
 #include "crontab/server/client.h"
 
@@ -13,8 +12,8 @@ void
 findings_add(struct findings *f, enum crontab_remark kind, unsigned line,
     const char *text)
 {
-	strings_adopt(kind == CRONTAB_ERROR ? &f->errors : &f->local,
-	    memory_format("%u: %s", line, text));
+	strings_format(kind == CRONTAB_ERROR ? &f->errors : &f->local, "%u: %s",
+	    line, text);
 	f->hash = text_hash(f->hash + line, text, strlen(text));
 }
 

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/error/memory.h"
 #include "base/message.h"
 #include "options/inner.h"
 #include "redis/url/url.h"
@@ -51,9 +50,8 @@ anchor(struct options *o, const char *path)
 	if (!background || path == nullptr || *path == '/' ||
 	    getcwd(directory, sizeof(directory)) == nullptr)
 		return path;
-	char *absolute = memory_format("%s/%s", directory, path);
-	strings_adopt(&o->paths, absolute);
-	return absolute;
+	strings_format(&o->paths, "%s/%s", directory, path);
+	return o->paths.all[o->paths.count - 1];
 }
 
 /* A reload keeps what a pipe has given, and the state of a rotation. */

@@ -4,7 +4,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/error/memory.h"
 #include "base/text/strings.h"
 #include "lock/backend.h"
 #include "run/job.h"
@@ -62,8 +61,6 @@ is_replaced(const char *entry, const struct job *job)
 	return false;
 }
 
-#define ADD(list, ...) strings_adopt(list, memory_format(__VA_ARGS__))
-
 static void
 add_ours(struct strings *list, const struct job *job)
 {
@@ -73,22 +70,26 @@ add_ours(struct strings *list, const struct job *job)
 	bool held = job->acquired != 0;
 	char mark[LOCK_MARK];
 
-	ADD(list, "NETFLOCK_NAME=%s", lock->want.name);
+	strings_format(list, "NETFLOCK_NAME=%s", lock->want.name);
 	if (held)
-		ADD(list, "NETFLOCK_TOKEN=%s", lock->token);
+		strings_format(list, "NETFLOCK_TOKEN=%s", lock->token);
 	if (can & LOCK_HAS_FENCE)
-		ADD(list, "NETFLOCK_FENCE=%lld", (long long)lock->fence);
+		strings_format(list, "NETFLOCK_FENCE=%lld",
+		    (long long)lock->fence);
 	if ((can & LOCK_HAS_SLOTS) && lock->want.limit != 0)
-		ADD(list, "NETFLOCK_SLOT=%lld", (long long)lock->slot);
+		strings_format(list, "NETFLOCK_SLOT=%lld",
+		    (long long)lock->slot);
 	if (!lock->want.endless)
-		ADD(list, "NETFLOCK_TTL_MS=%lld",
+		strings_format(list, "NETFLOCK_TTL_MS=%lld",
 		    (long long)(lock->want.terms.ttl / DEADLINE_MS));
 	if (lock->want.due_ms > 0)
-		ADD(list, "NETFLOCK_DUE=%lld", (long long)(lock->want.due_ms / 1000));
-	ADD(list, "NETFLOCK_WAITED_MS=%lld", (long long)job->waited_ms);
-	ADD(list, "NETFLOCK_HELD=%d", held);
-	ADD(list, "NETFLOCK_FALLBACK=%d", job->fallback);
-	ADD(list, "NETFLOCK_CHAIN=%s%s%s", chain,
+		strings_format(list, "NETFLOCK_DUE=%lld",
+		    (long long)(lock->want.due_ms / 1000));
+	strings_format(list, "NETFLOCK_WAITED_MS=%lld",
+	    (long long)job->waited_ms);
+	strings_format(list, "NETFLOCK_HELD=%d", held);
+	strings_format(list, "NETFLOCK_FALLBACK=%d", job->fallback);
+	strings_format(list, "NETFLOCK_CHAIN=%s%s%s", chain,
 	    *chain != '\0' ? "," : "", lock_mark(lock, mark));
 }
 
@@ -104,8 +105,9 @@ environment_make(const struct job *job, int *pid_count)
 
 	for (char *const *entry = theirs; *entry != nullptr; entry++)
 		if (names_us(*entry, job))
-			ADD(&list, "%.*s%*s", (int)strcspn(*entry, "=") + 1,
-			    *entry, COMMAND_PID_SIZE, "");
+			strings_format(&list, "%.*s%*s",
+			    (int)strcspn(*entry, "=") + 1, *entry,
+			    COMMAND_PID_SIZE, "");
 	*pid_count = (int)list.count;
 	for (char *const *entry = theirs; *entry != nullptr; entry++)
 		if (!is_among(*entry, ours) && !names_us(*entry, job) &&

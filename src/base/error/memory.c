@@ -2,8 +2,6 @@
 #include "base/error/memory.h"
 
 #include <poll.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -47,16 +45,4 @@ memory_grow(void *array, size_t count, size_t size)
 
 	return is_full ? memory_need(reallocarray(array, 2 * count + 1, size))
 		       : array;
-}
-
-char *
-memory_format(const char *format, ...)
-{
-	va_list args;
-	char *string;
-
-	va_start(args, format);
-	int len = vasprintf(&string, format, args);
-	va_end(args);
-	return memory_need(len >= 0 ? string : nullptr);
 }

@@ -18,8 +18,6 @@
 /* Make room for one more item.  ARRAY has COUNT, and has only grown here. */
 [[nodiscard, gnu::returns_nonnull]] void *memory_grow(
     void *array, size_t count, size_t size);
-[[nodiscard, gnu::returns_nonnull, gnu::format(printf, 1, 2)]] char *
-memory_format(const char *format, ...);
 
 /*
  * From now on, the thread that finds no memory calls PREPARE before the exit.

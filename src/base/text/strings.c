@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/text/strings.h"
 
+#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -28,9 +30,23 @@ strings_add(struct strings *list, const char *string)
 }
 
 void
+strings_format(struct strings *list, const char *format, ...)
+{
+	va_list args;
+	char *string;
+
+	va_start(args, format);
+	int len = vasprintf(&string, format, args);
+	va_end(args);
+	strings_adopt(list, memory_need(len >= 0 ? string : nullptr));
+}
+
+void
 strings_of_lines(struct strings *list, struct span text)
 {
 	strings_free(list);
+	if (text.len > 0)
+		text.len = strnlen(text.at, text.len);
 	while (text.len > 0) {
 		const char *end = memchr(text.at, '\n', text.len);
 		size_t len =

@@ -16,9 +16,11 @@ struct strings {
 
 void strings_add(struct strings *list, const char *string);
 void strings_add_span(struct strings *list, struct span string);
+[[gnu::format(printf, 2, 3)]] void strings_format(
+    struct strings *list, const char *format, ...);
 /* Add STRING, which came from malloc(3), without a copy. */
 void strings_adopt(struct strings *list, char *string);
-/* Replace LIST with the lines of TEXT, without newlines and empty lines. */
+/* Replace LIST with the lines of TEXT, up to a NUL, except for empty ones. */
 void strings_of_lines(struct strings *list, struct span text);
 bool strings_has(const struct strings *list, const char *string);
 /* Sort the strings from index FIRST on, in the order of strcmp(3). */

@@ -57,9 +57,9 @@ put_crontab_rerun(
 		? "FILE"
 		: quote_word(file, source->file, "FILE"),
 	    source->as_cron ? " --as-cron" : "");
-	PRINT(out, "as ", AS_TEXT(source->user), " on ", AS_TEXT(source->host),
+	PRINT(out, "as ", span_of(source->user), " on ", span_of(source->host),
 	    ", use\n" INDENT,
-	    AS_TEXT(advice_command(call, server, words, v->lock->name)), "\n");
+	    span_of(advice_command(call, server, words, v->lock->name)), "\n");
 }
 
 void

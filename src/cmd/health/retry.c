@@ -77,9 +77,9 @@ put_retry(struct text *out, const struct connection *server,
 	}
 	advice_command(call, server, "--pause 1h", v->lock->name);
 	PRINT(out, ", so ",
-	    AS_TEXT(s->of_crontab ? "a pass will start it again"
+	    span_of(s->of_crontab ? "a pass will start it again"
 				  : "another call would start it again"),
-	    "\n", indent, "to prevent that for an hour, use '", AS_TEXT(call),
+	    "\n", indent, "to prevent that for an hour, use '", span_of(call),
 	    "'\n");
 }
 
@@ -117,7 +117,7 @@ retry_announce(struct text *out, struct operator *session,
 	v = view_of(&job);
 	if (job.schedule.of_crontab && retry_attempts_left(&v) > 0)
 		v.source = sources_find(&sources, session, name);
-	PRINT(&label, AS_TEXT(name), ": ");
+	PRINT(&label, span_of(name), ": ");
 	if (job.schedule.last.fence == h->fence)
 		put_retry(out, server, &v, text_string(&label), "  ");
 	text_free(&label);

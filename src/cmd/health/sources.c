@@ -188,8 +188,8 @@ sources_free(struct sources *s)
 void
 sources_describe(struct text *out, const struct job_source *source)
 {
-	PRINT(out, AS_TEXT(source->file), ":", source->lines, " on ",
-	    AS_TEXT(source->host));
+	PRINT(out, span_of(source->file), ":", source->lines, " on ",
+	    span_of(source->host));
 }
 
 void
@@ -202,7 +202,7 @@ sources_cell(struct table_cell *cell, const struct job_source *source)
 		text_put(&cell->text, "-");
 		return;
 	}
-	PRINT(&cell->text, AS_TEXT(source->file), ":");
+	PRINT(&cell->text, span_of(source->file), ":");
 	shown = text_string(&cell->text);
 	slash = strrchr(shown, '/');
 	directory = slash != nullptr ? (size_t)(slash + 1 - shown) : 0;
@@ -219,8 +219,8 @@ sources_put_file(struct text *out, const struct roster *roster)
 
 	parse_file(&file, text_string(&roster->sources[0]));
 	if (file.host != nullptr)
-		PRINT(out, "  file     ", AS_TEXT(file.path), " on ",
-		    AS_TEXT(file.host), "\n");
+		PRINT(out, "  file     ", span_of(file.path), " on ",
+		    span_of(file.host), "\n");
 	free_file(&file);
 }
 

@@ -34,11 +34,10 @@ struct table_cell;
 #define PRINT_7(out, part, ...) (PRINT_1(out, part), PRINT_6(out, __VA_ARGS__))
 #define PRINT_8(out, part, ...) (PRINT_1(out, part), PRINT_7(out, __VA_ARGS__))
 
-#define AS_TEXT(string) span_of(string)
 #define AS_NAME(lock) ((struct span){ (lock)->name, (lock)->name_len })
 /* "3m12s", and "2026-11-21 09:41:38" in UTC; "?" if MS is unknown. */
-#define AS_DURATION(ms) AS_TEXT(print_duration((char[PRINT_ROOM]){ 0 }, ms))
-#define AS_TIME(ms) AS_TEXT(print_time((char[PRINT_ROOM]){ 0 }, ms))
+#define AS_DURATION(ms) span_of(print_duration((char[PRINT_ROOM]){ 0 }, ms))
+#define AS_TIME(ms) span_of(print_time((char[PRINT_ROOM]){ 0 }, ms))
 #define PRINT_ROOM 64
 
 const char *print_duration(char dst[static PRINT_ROOM], int64_t ms);

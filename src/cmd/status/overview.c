@@ -55,9 +55,9 @@ overview_describe(const struct overview *o, const struct connection *server,
 		text_put(out, o->failed > 0 && o->overdue > 0 && o->paused > 0
 				  ? ";\n"
 				  : "; ");
-		PRINT(out, "see '", AS_TEXT(call), "'\n");
+		PRINT(out, "see '", span_of(call), "'\n");
 	} else if (is_idle && o->has_jobs) {
-		PRINT(out, "no locks in use; '", AS_TEXT(call),
+		PRINT(out, "no locks in use; '", span_of(call),
 		    "' lists the idle jobs\n");
 	}
 }

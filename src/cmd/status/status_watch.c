@@ -141,10 +141,10 @@ draw(struct watch *w, const char *wrong)
 
 	if (gmtime_r(&now, &tm) != NULL)
 		strftime(clock, sizeof(clock), "%H:%M:%S", &tm);
-	PRINT(&top, AS_TEXT(clock), " UTC, every ",
+	PRINT(&top, span_of(clock), " UTC, every ",
 	    AS_DURATION(w->list.mode->interval_ms), ", ");
 	if (wrong != NULL)
-		print_text(&top, AS_TEXT(wrong));
+		print_text(&top, span_of(wrong));
 	else
 		print_server(&top, w->list.query->server->url);
 	text_put(&screen, HOME);

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "base/error/memory.h"
 #include "lock/native/netflock.h"
 #include "lock/roster.h"
 #include "lock/roster_jobs.h"
@@ -56,12 +55,11 @@ add_request(struct requests *batch, const char *prefix,
 		call.schedule = &s;
 	}
 	claim_format(argument, &call);
-	strings_adopt(words,
-	    memory_format("%s:{%s/%s}", prefix, roster->name, job->name));
+	strings_format(words, "%s:{%s/%s}", prefix, roster->name, job->name);
 	strings_add(words, actions[job->action]);
 	strings_add(words, argument);
-	strings_adopt(words, memory_format("%" PRId64, jobs->minute));
-	strings_adopt(words, memory_format("%" PRId64, roster->revision));
+	strings_format(words, "%" PRId64, jobs->minute);
+	strings_format(words, "%" PRId64, roster->revision);
 	strings_add(words, text_string(text));
 	batch->jobs[batch->count++] = job;
 }

@@ -165,7 +165,7 @@ set_protocol(SSL_CTX *context, const struct url_tls *use, struct failure *f)
 {
 	int version = use->min_version > TLS1_2_VERSION ? use->min_version
 							: TLS1_2_VERSION;
-	char *ciphers;
+	struct text ciphers = {};
 	int accepted;
 
 #ifdef NETFLOCK_STATIC
@@ -186,10 +186,10 @@ set_protocol(SSL_CTX *context, const struct url_tls *use, struct failure *f)
 	if (use->ciphers == NULL)
 		return 0;
 	/* With an anonymous cipher, there would be no certificate to verify. */
-	ciphers = memory_format("%s:!aNULL:!eNULL", use->ciphers);
+	text_format(&ciphers, "%s:!aNULL:!eNULL", use->ciphers);
 	tls_lib.ERR_clear_error();
-	accepted = tls_lib.SSL_CTX_set_cipher_list(context, ciphers);
-	free(ciphers);
+	accepted = tls_lib.SSL_CTX_set_cipher_list(context, ciphers.data);
+	text_free(&ciphers);
 	return accepted == 1
 		   ? 0
 		   : unusable("parameter", "ssl_ciphers", tls_reason(), f);

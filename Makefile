@@ -162,14 +162,14 @@ build/lua/%.lua: src/assemble.sh $(wildcard src/lock/*/lua/*.lua src/lock/*/lua/
 build/script.c: src/embed.sh $(OPS:%=build/lua/%.lua)
 	sh $^ >$@
 
-include tests/runner/rules.mk
+include tests/lib/runner/rules.mk
 
 demo: $B/netflock
 	@NETFLOCK=$(here)/$B/netflock sh contrib/demo.sh
 # The files of this commit are exempt.
 LINT_BASE := 02ab648
 lint:
-	@LINT_BASE=$(LINT_BASE) COMPILE='$(CC) -O2 $(warnings) $(harden)' bash tests/source/lint.sh $(preprocess) $(CPPFLAGS) -iquote tests/unit -Isrc
+	@LINT_BASE=$(LINT_BASE) COMPILE='$(CC) -O2 $(warnings) $(harden)' bash tests/lib/source/lint.sh $(preprocess) $(CPPFLAGS) -iquote tests/unit -iquote tests/lib -Isrc
 
 # --- packages ---------------------------------------------------------------------------------------------------
 released = $(or $(shell sed -n 's/^$(hash)$(hash) $(VERSION) (\([0-9-]*\))$$/\1/p' CHANGES.md),$(error CHANGES.md has no date for $(VERSION)))
@@ -236,7 +236,7 @@ help:
 # help:   deb             build/netflock_VERSION-1_ARCH.deb
 # help:   demo            show jobs that compete for a lock, on a private server
 # help:   clean           remove build/; distclean also removes Python's caches
-# help: Test (T='cli/help -v' chooses tests; see tests/run --help):
+# help: Test (T='cli/options/help -v' chooses tests; see tests/run --help):
 # help:   check           the quick tests; "test" is the same
 # help:   check-all       all tests, sanitizers, mutants and lint, with a fresh seed
 # help:                   (AREA=crontab runs all of one area; see tests/run --help)
@@ -267,4 +267,4 @@ help:
 # help:   bench-plots     draw the results of the last full "make bench"
 # help:   pictures        record the demo and draw the layers
 
--include $(wildcard $B/obj/*.d $B/obj/*/*.d $B/obj/*/*/*.d $B/unit/*.d $B/targets/*.d)
+-include $(wildcard $B/obj/*.d $B/obj/*/*.d $B/obj/*/*/*.d $B/unit/*.d)

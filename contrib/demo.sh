@@ -72,7 +72,7 @@ server_listens() {
 }
 
 start_server() {
-	"$here/tests/tools/redis-server.sh" --port 0 --unixsocket "$dir/s" --unixsocketperm 700 --save '' --appendonly no --dir "$dir" \
+	"$here/tests/lib/tools/redis-server.sh" --port 0 --unixsocket "$dir/s" --unixsocketperm 700 --save '' --appendonly no --dir "$dir" \
 		--logfile "$dir/server.log" >"$dir/server.err" 2>&1 &
 	server=$!
 	within "$patience" server_listens || fail 'the server did not start'

@@ -76,7 +76,7 @@ def includes(folders):
 
 def layers():
     """A bar for each folder, and below its left end a line with an arrow to each folder that it uses."""
-    table = (ROOT / "tests/source/layers.sh").read_text(encoding="utf-8").split("\nlayers() {")[1].split("}")[0]
+    table = (ROOT / "tests/lib/source/layers.sh").read_text(encoding="utf-8").split("\nlayers() {")[1].split("}")[0]
     purposes = dict(re.findall(r"echo '(\S+) +(.*)'", table))
     top = {folder: 16 + 40 * row for row, folder in enumerate(purposes)}
     used = includes(purposes)

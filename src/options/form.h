@@ -41,7 +41,7 @@ struct options_help {
 	const char *more;     /* or NULL */
 	const char *success;  /* what status 0 means; NULL: it is COMMAND's */
 	const char *no;	      /* what status 1 means; NULL: it has none */
-	const char *example;  /* lines for a shell: the test cli/help */
+	const char *example;  /* lines for a shell: the test cli/options/help */
 	const char *manual;   /* the page that describes it */
 	/* The options that most users need; NULL for a subcommand but "run". */
 	const enum options_id *main_options;

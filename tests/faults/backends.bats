@@ -4,7 +4,7 @@
 # A short round of chaos and of the sweep.  The native backend has the jobs faults/chaos and faults/sweep.
 # for each BACKEND: redis-py redilock python-redis-lock quorum portalocker file
 
-load ../runner/environment.sh
+load ../lib/runner/environment.sh
 
 BACKEND=${BACKEND:-redis-py}
 

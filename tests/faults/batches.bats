@@ -3,9 +3,9 @@
 # suite: tier=full area=connection,operator
 # Calls for many jobs in a cluster of the masters a, b and c, which outlives the loss of one.
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031
-load ../cli/common
-load ../cli/batches
-load ../cli/several
+load ../lib/bats/common
+load ../lib/bats/batches
+load ../lib/bats/several
 
 setup() {
 	local name

@@ -43,7 +43,7 @@ import time
 
 sys.dont_write_bytecode = True
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [os.path.join(HERE, "..", "tools"), os.path.join(HERE, "..", "runner")]
+sys.path[:0] = [os.path.join(HERE, "../lib/tools"), os.path.join(HERE, "../lib/runner")]
 import checker  # noqa: E402
 import gvisor  # noqa: E402
 import pace  # noqa: E402

@@ -3,8 +3,8 @@
 # suite: tier=full area=protocol
 # The server's wall clock is stepped while locks are held.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2314,SC2251,SC2086
-load ../cli/common
-load ../cli/clock
+load ../lib/bats/common
+load ../lib/bats/clock
 
 setup_file() { clock_setup_file; }
 setup() {

@@ -3,11 +3,11 @@
 # suite: tier=full area=connection
 # A cluster: three masters, which have some of the locks each, and a replica for each of them.
 # shellcheck disable=SC2154,SC2034,SC2016
-load ../cli/common
-load ../cli/health
-load ../cli/process
-load ../cli/rights
-load ../cli/several
+load ../lib/bats/common
+load ../lib/bats/health
+load ../lib/bats/process
+load ../lib/bats/rights
+load ../lib/bats/several
 
 setup_file() {
 	common_setup_file

@@ -3,7 +3,7 @@
 # suite: tier=ci area=backends
 # --url file:DIR: a holder that ends while another call examines it.
 # shellcheck disable=SC2154  # bats and the helpers set variables
-load ../cli/common
+load ../lib/bats/common
 
 setup() {
 	common_setup

@@ -3,9 +3,9 @@
 # suite: tier=full area=protocol,connection
 # The address leads to another server from now on: a replica was promoted, and the old master lives on as its replica.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2016
-load ../cli/common
-load ../cli/process
-load ../cli/second
+load ../lib/bats/common
+load ../lib/bats/process
+load ../lib/bats/second
 
 setup_file() {
 	common_setup_file
@@ -82,7 +82,7 @@ listened_to() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
 @test "a load balancer sends the subscription to another node of a cluster: the waiter subscribes where the lock is" {
 	local socket=$BATS_TEST_TMPDIR/balancer balancer
 	# Its second connection plays the wrong node.
-	background python3 "$TESTS/tools/fakeredis.py" "$socket" --forward "$SERVER_DIR/s" \
+	background python3 "$TESTS/lib/tools/fakeredis.py" "$socket" --forward "$SERVER_DIR/s" \
 		"@2 type => reply -MOVED 1 127.0.0.1:$SERVER_PORT" '@2 subscribe => reply *3\r\n$9\r\nsubscribe\r\n$1\r\nx\r\n:1'
 	balancer=$PID
 	wait_for_line "$OUT" balancer

@@ -3,8 +3,8 @@
 # suite: tier=full area=supervisor
 # A process that waits in the kernel and cannot be killed: it writes to a file system that is frozen.
 # shellcheck disable=SC2154,SC2086  # lists of options
-load ../cli/common
-load ../cli/process
+load ../lib/bats/common
+load ../lib/bats/process
 
 setup() {
 	common_setup

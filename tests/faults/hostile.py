@@ -23,7 +23,7 @@ import time
 import types
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path[:0] = [os.path.join(ROOT, "tests", "tools"), os.path.join(ROOT, "tests", "runner")]
+sys.path[:0] = [os.path.join(ROOT, "tests/lib/tools"), os.path.join(ROOT, "tests/lib/runner")]
 sys.dont_write_bytecode = True
 import fakeredis  # noqa: E402
 import pace  # noqa: E402

@@ -4,8 +4,8 @@
 # Odd hosts: a /proc that hides others, or has no "children" files; no pidfd; pids that are used again at once.  On each of them
 # the whole tree dies with netflock, and nobody else does.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2046,SC2086
-load ../cli/common
-load ../cli/process
+load ../lib/bats/common
+load ../lib/bats/process
 
 setup() {
 	common_setup

@@ -3,8 +3,8 @@
 # suite: tier=ci area=supervisor plain-only early
 # The keeper's main thread hangs in a system call, while its renewal goes on.  hung_mount.bats has real causes for that.
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031,SC2016,SC2086
-load ../cli/common
-load ../cli/process
+load ../lib/bats/common
+load ../lib/bats/process
 load hung
 
 setup() {

@@ -3,8 +3,8 @@
 # suite: tier=full area=supervisor namespaces alone
 # A real mount hangs under a job, in each form and before each kind of stop.  ps(1) hangs too, so nothing else may run meanwhile.
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031,SC2016
-load ../cli/common
-load ../cli/process
+load ../lib/bats/common
+load ../lib/bats/process
 load hung
 
 setup() {
@@ -14,7 +14,7 @@ setup() {
 	[ -w /dev/fuse ] || skip "missing privilege: /dev/fuse"
 	setup_job
 	mkdir share
-	background python3 -S "$TESTS/tools/hanging_mount.py" share
+	background python3 -S "$TESTS/lib/tools/hanging_mount.py" share
 	SHARE=$PID
 	wait_for_line "$OUT" mounted
 }

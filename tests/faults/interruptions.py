@@ -39,7 +39,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "runner")]
+sys.path[:0] = [str(HERE), str(HERE.parent / "lib/runner")]
 import chaos  # noqa: E402
 import pace  # noqa: E402
 import processes  # noqa: E402

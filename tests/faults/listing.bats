@@ -4,8 +4,8 @@
 # A listing during a reshard is complete, or fails (rules.md: a complete listing).
 # It scans the masters a, b and c in this order. While b is stopped, keys move behind it. The master d has no slot.
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031
-load ../cli/common
-load ../cli/several
+load ../lib/bats/common
+load ../lib/bats/several
 
 setup_file() {
 	local name epoch=0

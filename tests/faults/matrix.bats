@@ -4,7 +4,7 @@
 # README.md names a test for everything that can go wrong.
 # shellcheck disable=SC2016 # quotes of Markdown
 
-load ../runner/environment.sh
+load ../lib/runner/environment.sh
 
 @test "every test that README.md of the faults names is there" {
 	local reference file name bad=0 count=0
@@ -12,8 +12,8 @@ load ../runner/environment.sh
 	while IFS= read -r reference; do
 		file=${reference%%: *} name=${reference#*: }
 		count=$((count + 1))
-		grep -rh --include="${file#*/}.bats" '^@test "' "${file%/*}" | grep -qF -e "$name" || { echo "no such test: $reference"; bad=1; }
-	done < <(grep -oE '`(cli|contract|faults|interop)/[a-z-]+: [^`]*`' faults/README.md | tr -d '`')
+		grep '^@test "' "$file.bats" | grep -qF -e "$name" || { echo "no such test: $reference"; bad=1; }
+	done < <(grep -oE '`(cli|faults)/[a-z_/-]+: [^`]*`' faults/README.md | tr -d '`')
 	[ "$count" -gt 100 ]
 	[ "$bad" = 0 ]
 }

@@ -3,10 +3,10 @@
 # suite: tier=full area=connection early
 # The network drops, rejects, loses or goes away: the server is on the left side of it, and the client on the right one.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2314,SC2251,SC2086
-load ../cli/common
-load ../cli/clock
-load ../cli/process
-load ../cli/second
+load ../lib/bats/common
+load ../lib/bats/clock
+load ../lib/bats/process
+load ../lib/bats/second
 load sides
 
 setup_file() {
@@ -78,7 +78,7 @@ waiter() {
 	wait_for_waiters 1
 }
 never_two_at_once() {
-	run python3 "$TESTS/tools/overlap.py" "$BEATS"
+	run python3 "$TESTS/lib/tools/overlap.py" "$BEATS"
 	assert_status 0
 }
 

@@ -3,8 +3,8 @@
 # suite: tier=full area=schedule
 # A daily crontab on ten hosts, --once-per 1d, for thirty days of the server's clock.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
-load ../cli/common
-load ../cli/clock
+load ../lib/bats/common
+load ../lib/bats/clock
 
 setup_file() { clock_setup_file; }
 setup() {

@@ -3,8 +3,8 @@
 # suite: tier=full area=supervisor,connection
 # What a holder does to its host while the server does not answer.  "make bench T=outage" measures the cost.
 # shellcheck disable=SC2154,SC2016,SC2086
-load ../cli/common
-load ../cli/process
+load ../lib/bats/common
+load ../lib/bats/process
 
 @test "in an outage, the descriptors of unrelated processes are not read until the job must be stopped" {
 	needs_namespaces

@@ -3,9 +3,9 @@
 # suite: tier=full area=backends,connection
 # A network falls apart into two sides, with servers on both.  Somebody on the left has the lock, three on the right wait for it.
 # shellcheck disable=SC2086,SC2153,SC2154,SC2034
-load ../cli/common
-load ../cli/process
-load ../cli/several
+load ../lib/bats/common
+load ../lib/bats/process
+load ../lib/bats/several
 load sides
 
 setup_file() {
@@ -53,7 +53,7 @@ queued() { waiting_at a "$1"; }
 first_was_stopped_in_time() {
 	finish "$FIRST"
 	assert_status 76
-	run python3 "$TESTS/tools/overlap.py" "$BEATS"
+	run python3 "$TESTS/lib/tools/overlap.py" "$BEATS"
 	assert_status 0
 }
 

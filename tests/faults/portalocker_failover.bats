@@ -3,9 +3,9 @@
 # suite: tier=full area=backends,connection early
 # --protocol portalocker in a planned failover.  Its locks are subscriptions, which stay behind on the old master.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2016
-load ../cli/common
-load ../cli/process
-load ../cli/several
+load ../lib/bats/common
+load ../lib/bats/process
+load ../lib/bats/several
 
 AS='--protocol portalocker'
 TOO_LATE="the master changed, and the subscription could not follow in time"
@@ -98,7 +98,7 @@ freeze_holder() {
 	wait_until failover_begins
 	wait_until promoted
 	url=unix://$NODES_DIR/$(promoted)/s
-	NETFLOCK_URL=$url background sh -c 'exec "$@" <>"$0"' "$fifo" /usr/bin/python3 "$TESTS/interop/subscriber.py" 4 hold "$lock"
+	NETFLOCK_URL=$url background sh -c 'exec "$@" <>"$0"' "$fifo" /usr/bin/python3 "$TESTS/cli/interop/subscriber.py" 4 hold "$lock"
 	wait_for_line "$OUT" ^held
 	kill -CONT $FROZEN
 	assert_stopped "another client holds it now"

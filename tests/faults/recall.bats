@@ -3,12 +3,12 @@
 # suite: tier=ci area=protocol,connection,releases
 # A call that finds no lease lets its holders restore it first (rules.md: a recall).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
-load ../cli/common
-load ../cli/process
-load ../cli/proxy
-load ../cli/rights
-load ../cli/several
-load ../interop/released
+load ../lib/bats/common
+load ../lib/bats/process
+load ../lib/bats/proxy
+load ../lib/bats/rights
+load ../lib/bats/several
+load ../cli/interop/released
 
 # Such a holder renews only every 10 s by itself.
 LONG='-t 10m'

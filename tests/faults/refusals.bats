@@ -4,9 +4,9 @@
 # A real server refuses what a holder or a waiter asks: every kind of refusal, for a while and for good.  (What it answers to a
 # newcomer is in tests/cli/connection/errors.bats, what becomes of passwords in tests/cli/connection/secrets.bats.)
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2314,SC2251,SC2086
-load ../cli/common
-load ../cli/process
-load ../cli/fake
+load ../lib/bats/common
+load ../lib/bats/process
+load ../lib/bats/fake
 
 setup_file() {
 	# What is mounted for it goes with it.

@@ -3,8 +3,8 @@
 # suite: tier=full area=protocol,connection early
 # Replies that are lost or late: a proxy between netflock and the server takes them away.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2314,SC2251,SC2086
-load ../cli/common
-load ../cli/proxy
+load ../lib/bats/common
+load ../lib/bats/proxy
 
 teardown() {
 	proxy_end

@@ -4,9 +4,9 @@
 # A slot that is moved from the node a to the node b, and stays half-moved for a while (rules.md: a moving slot).
 # tests/protocols/resharding.py tries the scripts with every subset of moved keys.
 # shellcheck disable=SC2154,SC2034,SC2016,SC2086  # $TERMS is a list of words
-load ../cli/common
-load ../cli/health
-load ../cli/several
+load ../lib/bats/common
+load ../lib/bats/health
+load ../lib/bats/several
 
 setup_file() {
 	local name

@@ -3,11 +3,11 @@
 # suite: tier=full area=connection
 # A master with two replicas, and three Sentinels that make one of them the master when it is gone.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2016
-load ../cli/common
-load ../cli/process
-load ../cli/several
-load ../cli/examples
-load ../cli/rights
+load ../lib/bats/common
+load ../lib/bats/process
+load ../lib/bats/several
+load ../lib/bats/examples
+load ../lib/bats/rights
 
 setup() {
 	common_setup
@@ -111,10 +111,10 @@ nobody_replicates() {
 	assert_status 0
 	finish
 	assert_status 76
-	run python3 "$TESTS/tools/overlap.py" "$BEATS"
+	run python3 "$TESTS/lib/tools/overlap.py" "$BEATS"
 	assert_output_matches "2 sections, 1 faults"
 	# Renewal interval, I/O timeout, grace (rules.md: no long overlap).
-	run python3 "$TESTS/tools/overlap.py" --bound $((10000 + 2000 + 200 + $(stall_ms))) "$BEATS"
+	run python3 "$TESTS/lib/tools/overlap.py" --bound $((10000 + 2000 + 200 + $(stall_ms))) "$BEATS"
 	assert_status 0
 }
 
@@ -155,6 +155,6 @@ more_sections() { [ "$(sections)" -gt $(($1 + 5)) ]; }
 	wait_until more_sections "$(sections)"
 	: >"$BEATS.end"
 	for i in "${loops[@]}"; do finish "$i"; done
-	run python3 "$TESTS/tools/overlap.py" "$BEATS"
+	run python3 "$TESTS/lib/tools/overlap.py" "$BEATS"
 	assert_status 0
 }

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2016,SC2034,SC2086
 # Two sides of a network, each in namespaces of its own, with a cable and a packet filter between them.  Nothing of it is
-# seen outside, and it goes when its processes do.   load ../cli/common; load sides
+# seen outside, and it goes when its processes do.   load ../lib/bats/common; load sides
 #
 #   sides_begin       in setup_file: sets $WHY_NOT if this machine can have none
 #   in_left CMD...    in_right CMD...    side_up in_left ADDRESS...

@@ -3,8 +3,8 @@
 # suite: tier=full area=supervisor
 # When the command must be stopped, or must not be started: suspended hosts, stopped commands, late starts.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2314,SC2251,SC2086
-load ../cli/common
-load ../cli/process
+load ../lib/bats/common
+load ../lib/bats/process
 
 setup() {
 	common_setup

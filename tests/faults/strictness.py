@@ -20,7 +20,7 @@ from sweep import chaos, pace  # noqa: E402
 from tap import Tap  # noqa: E402
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
-PRELUDE = f"""load '{TESTS}/cli/common'
+PRELUDE = f"""load '{TESTS}/lib/bats/common'
 stall() {{ echo "$1" >>"$NETFLOCK_TIME_FACTOR_FILE.stalls"; }}
 setup() {{ stall 9000; common_setup; }}
 miss() {{ assert_took 11 5 10; }}

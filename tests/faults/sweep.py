@@ -5,7 +5,7 @@
 
 usage: sweep.py [--backend NAME] [--all | --sample N] [--seed S] [--jobs N] [--only 'SCENARIO [ROLE [NUMBER [ACTION]]]']...
 
-At the Nth call of a role (tests/tools/inject.c) the process is killed or stopped, the call fails, or it takes longer than the
+At the Nth call of a role (tests/lib/tools/inject.c) the process is killed or stopped, the call fails, or it takes longer than the
 lease, before or after it was executed.  The scenarios:
 
     run           netflock runs a command that has a child in a session of its own
@@ -23,7 +23,7 @@ Each scenario that stops the work has a twin, such as "reset-deaf", whose work i
 
 The keeper surveys its job, and that of a descriptor polls and searches all of /proc.  Of such loops only the first round is swept.
 
-A competitor, an ordinary netflock, gets the lock next.  It looks for a survivor (tests/tools/exclusive.c): whatever of the first
+A competitor, an ordinary netflock, gets the lock next.  It looks for a survivor (tests/lib/tools/exclusive.c): whatever of the first
 one's work lives has a file locked.  What else is a finding:
 
     hang         the lock does not pass on, or a process of ours does not end
@@ -62,7 +62,7 @@ from typing import NamedTuple
 
 sys.dont_write_bytecode = True
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [HERE, os.path.join(HERE, "..", "tools"), os.path.join(HERE, "..", "runner")]
+sys.path[:0] = [HERE, os.path.join(HERE, "../lib/tools"), os.path.join(HERE, "../lib/runner")]
 import chaos  # noqa: E402
 import pace  # noqa: E402
 from backends import BACKENDS  # noqa: E402

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=connection
 # Sentinels replace a master that goes on accepting writes (rules.md: the Sentinels confirm).
-# The Sentinels are scripted, so that each test meets one exact moment.  tests/drill has real ones under load.
+# The Sentinels are scripted, so that each test meets one exact moment.  tests/faults/drill has real ones under load.
 # shellcheck disable=SC2154,SC2034,SC2016
-load ../cli/common
-load ../cli/process
-load ../cli/several
+load ../lib/bats/common
+load ../lib/bats/process
+load ../lib/bats/several
 
 setup_file() {
 	common_setup_file
@@ -41,7 +41,7 @@ names() {
 }
 # scripted RULE...: one more Sentinel in $NETFLOCK_URL.
 scripted() {
-	background python3 "$TESTS/tools/fakeredis.py" 127.0.0.1:0 "$@"
+	background python3 "$TESTS/lib/tools/fakeredis.py" 127.0.0.1:0 "$@"
 	FAKES+=("$PID")
 	wait_for_line "$OUT" :
 	SENTINELS+=,$(head -1 "$OUT")

@@ -3,9 +3,9 @@
 # suite: tier=full area=backends
 # A key lock with a chosen token, when a reply or a message comes late and the next holder has chosen the same token.
 # shellcheck disable=SC2154,SC2086,SC2034,SC2119  # the helpers set variables; $AS and $TERMS are lists of words
-load ../cli/common
-load ../cli/process
-load ../cli/proxy
+load ../lib/bats/common
+load ../lib/bats/process
+load ../lib/bats/proxy
 
 AS="--protocol redis-py --token web1 --connect-timeout 1m"
 

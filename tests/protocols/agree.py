@@ -5,7 +5,7 @@
 
 usage: agree.py [--fail-fast] [histories [first-seed]]
 
-Model is the server of tests/model/queue.pml in Python, with milliseconds
+Model is the server of tests/protocols/model/queue.pml in Python, with milliseconds
 instead of ticks.  Random histories of one exclusive lock run through both;
 after each request the reply, the messages, the lock and the queue must agree.
 """

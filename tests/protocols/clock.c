@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "../tools/old_headers.h"
+#include "../lib/tools/old_headers.h"
 
 static long long
 now_us(void)

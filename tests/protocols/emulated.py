@@ -23,7 +23,7 @@ from compared_histories import SEED  # noqa: E402
 from comparison import Comparison  # noqa: E402
 from harness import HERE, PATIENCE, Connection, Server, Tap, pace, scripts  # noqa: E402
 
-sys.path.append(os.path.join(HERE, '..', 'tools'))
+sys.path.append(os.path.join(HERE, '../lib/tools'))
 from lua54 import Interpreter, sha1  # noqa: E402
 
 PRODUCT = os.environ.get('PRODUCT', 'dragonfly')

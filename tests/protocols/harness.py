@@ -17,7 +17,7 @@ import sys
 import tempfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, os.path.join(HERE, '..', 'runner'))
+sys.path.insert(0, os.path.join(HERE, '../lib/runner'))
 import launcher  # noqa: E402
 import pace  # noqa: E402
 from launcher import Connection, Refused  # noqa: E402

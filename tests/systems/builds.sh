@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=build early plain-only long-only limit=300 name=builds
+# suite: tier=full area=build early plain-only long-only limit=300
 # Another libc (musl: Alpine) and a processor of 32 bits: everything compiles there without a warning, and what needs neither
 # hiredis nor argtable2 passes its unit tests.  Prints TAP.
 set -u
@@ -10,7 +10,7 @@ export LC_ALL=C REALGCC=gcc
 build=${NETFLOCK_BUILD:-build}
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/builds.XXXXXX")
 trap 'rm -rf "$tmp"' EXIT
-. tests/tools/tap.sh
+. tests/lib/tools/tap.sh
 
 # The libraries' headers, but no others of this machine's libc.
 mkdir -p "$tmp/include/openssl"
@@ -20,7 +20,7 @@ ln -s /usr/include/openssl/*.h "/usr/include/$(cc -print-multiarch)"/openssl/*.h
 # With the warnings that the program is built with.
 mapfile -t options < <(grep -oE -- ' -W[a-z][^ ]*' "$build/flags" | grep -v -- -Wl, | tr -d ' ' | sort -u)
 options+=(-O0 -std=c23 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -iquote tests/unit -Isrc
-	-isystem tests/tools -isystem "$tmp/include")
+	-isystem tests/lib/tools -isystem "$tmp/include")
 
 # with_library NAME: that unit test, as this machine has built it, calls hiredis or argtable2, or loads OpenSSL.
 with_library() { [ "$1" = test_tls ] || nm -Du "$build/unit/$1" | grep -qE ' (redis[A-Z]|freeReplyObject|sds|arg_)'; }

@@ -1,13 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=build early plain-only long-only limit=600 name=lto
+# suite: tier=full area=build early plain-only long-only limit=600
 # Link-time optimisation, the default for Ubuntu's and Fedora's packages: what their recipes run builds without a warning, and
 # passes.  Prints TAP.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/lto.XXXXXX")
 trap 'rm -rf "$tmp"' EXIT
-. tests/tools/tap.sh
+. tests/lib/tools/tap.sh
 
 # Those distributions add -ffat-lto-objects, but others do not.
 settings=(CC=gcc CFLAGS='-O2 -flto=auto' LDFLAGS=-flto=auto VARIANT=)

@@ -48,13 +48,13 @@ the_package_installs_and_brings_what_it_needs() {
 start_server() {
 	get redis-tools openssl ca-certificates
 	CERTS=$(mktemp -d)
-	# shellcheck source=tests/cli/certificates.bash
-	. tests/cli/certificates.bash
+	# shellcheck source=tests/lib/bats/certificates.bash
+	. tests/lib/bats/certificates.bash
 	certificates_ca ca
 	certificates_make db subjectAltName=IP:127.0.0.1
 	port=$((20000 + RANDOM % 10000))
 	plain=unix://$CERTS/socket secure=rediss://127.0.0.1:$port
-	tests/tools/redis-server.sh --port 0 --unixsocket "$CERTS/socket" --bind 127.0.0.1 --save '' --tls-port "$port" \
+	tests/lib/tools/redis-server.sh --port 0 --unixsocket "$CERTS/socket" --bind 127.0.0.1 --save '' --tls-port "$port" \
 		--tls-cert-file "$CERTS/db.pem" --tls-key-file "$CERTS/db.key" --tls-auth-clients no &
 	timeout 60 sh -c 'until redis-cli -s "$0" PING; do sleep 0.1; done' "$CERTS/socket"
 }
@@ -118,7 +118,7 @@ fi
 # --- outside ----------------------------------------------------------------------------------------------------------
 
 cd "$(dirname "$0")/../.." || exit 1
-. tests/tools/systems.bash
+. tests/lib/tools/systems.bash
 systems_setup packages
 
 for release in ${RELEASES:-bookworm trixie}; do

@@ -55,7 +55,7 @@ check_without_privileges() {
 	assert_passed_with_few_skips
 }
 as_restricted_user() { as_user "build/tools/refuse EPERM unshare -- sh -c ${1@Q}"; }
-as_container_root() { env -C /srv/container tests/tools/container.sh sh -c "$1"; }
+as_container_root() { env -C /srv/container tests/lib/tools/container.sh sh -c "$1"; }
 
 the_quick_tests_pass_without_user_namespaces() { check_without_privileges as_restricted_user; }
 
@@ -84,8 +84,8 @@ the_examples_run_with_the_installed_program() {
 
 if [ $# = 2 ]; then
 	HERE=$PWD
-	# shellcheck source=tests/cli/examples.bash
-	. tests/cli/examples.bash
+	# shellcheck source=tests/lib/bats/examples.bash
+	. tests/lib/bats/examples.bash
 	set -ex -o pipefail
 	"$2"
 	exit
@@ -93,8 +93,8 @@ fi
 
 # --- outside ----------------------------------------------------------------------------------------------------------
 
-# shellcheck source=tests/tools/systems.bash
-. tests/tools/systems.bash
+# shellcheck source=tests/lib/tools/systems.bash
+. tests/lib/tools/systems.bash
 systems_setup readme
 for release in ${RELEASES:-bookworm trixie}; do
 	unpack_source

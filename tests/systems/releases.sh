@@ -32,7 +32,7 @@ export ROOT='mount --rbind "$1" "$1" && cd "$1" && mount -t proc proc proc && sh
 # Here, with its directory as $1.
 hook='exec >>"$SAID" 2>&1 </dev/null
 	mkdir "$1/netflock" && tar -c --exclude=./build . | tar -x --no-same-owner -C "$1/netflock"
-	tests/tools/toolchain.sh "$1" "$BUILD/toolchain"
+	tests/lib/tools/toolchain.sh "$1" "$BUILD/toolchain"
 	cp "$BUILD"/packages/*.deb "$1/var/cache/apt/archives" 2>/dev/null
 	env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root CFLAGS="-O2 -g -Werror" unshare -m sh -c "$ROOT" sh "$1" "$INSIDE" sh $ARGUMENTS
 	cp -n "$1"/var/cache/apt/archives/*.deb "$BUILD/packages"'

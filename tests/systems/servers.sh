@@ -84,10 +84,10 @@ fetch() {
 jobs() {
 	case $1 in
 	redis-6.0.*)
-		echo unit/test_session protocols/ faults/chaos faults/hostile faults/sweep
-		grep -rLE --include='*.bats' "server_tcp|channels|'&" tests/{cli,faults,interop} | sed -E 's,^tests/([a-z]+/)(.*/)?,\1,; s/.bats$//'
+		echo unit/redis/test_session protocols/ faults/chaos faults/hostile faults/sweep
+		grep -rLE --include='*.bats' "server_tcp|channels|'&" --exclude-dir=contract tests/{cli,faults} | sed 's,^tests/,,; s/.bats$//'
 		;;
-	*) echo unit/test_session protocols/ faults/ interop/ cli/ ;;
+	*) echo unit/redis/test_session protocols/ faults/ cli/ ;;
 	esac
 }
 

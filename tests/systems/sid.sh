@@ -46,8 +46,8 @@ fi
 
 # --- outside ----------------------------------------------------------------------------------------------------------
 
-# shellcheck source=tests/tools/systems.bash
-. tests/tools/systems.bash
+# shellcheck source=tests/lib/tools/systems.bash
+. tests/lib/tools/systems.bash
 systems_setup sid
 release=sid
 rm -f "$cache/$release.tar" # sid changes daily

@@ -4,10 +4,10 @@
 # usage: smoke.sh PROGRAM [URL]     (make check-offline)
 # shellcheck disable=SC2016  # for the shell that netflock starts
 set -u
-# shellcheck source=tests/tools/tap.sh
-. "$(dirname "$0")/../tools/tap.sh"
-# shellcheck source=tests/runner/environment.sh
-. "$(dirname "$0")/../runner/environment.sh"
+# shellcheck source=tests/lib/tools/tap.sh
+. "$(dirname "$0")/../lib/tools/tap.sh"
+# shellcheck source=tests/lib/runner/environment.sh
+. "$(dirname "$0")/../lib/runner/environment.sh"
 netflock=$1
 tmp=$(mktemp -d) || exit
 trap 'rm -rf "$tmp"' EXIT

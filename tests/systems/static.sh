@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=build early limit=600 plain-only long-only namespaces name=static
+# suite: tier=full area=build early limit=600 plain-only long-only namespaces
 # "make static": one file that runs where there is nothing else.  In a directory with only that file, a certificate and a
 # resolv.conf, which is all the file system it sees, in a network of its own.  Prints TAP.
 set -u
@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../.." || exit 1
 export LC_ALL=C
 unset NETFLOCK_CONFIG
 program=build/static/netflock
-. tests/tools/tap.sh
+. tests/lib/tools/tap.sh
 
 # check TITLE COMMAND...: passes if the command does.
 check() {
@@ -45,8 +45,8 @@ ip link set lo up
 mkdir "$jail" "$tmp/server"
 cp "$program" "$jail"
 CERTS=$tmp/server
-# shellcheck source=tests/cli/certificates.bash
-. tests/cli/certificates.bash
+# shellcheck source=tests/lib/bats/certificates.bash
+. tests/lib/bats/certificates.bash
 certificates_ca ca
 certificates_make db 'subjectAltName=DNS:db.example'
 cp "$CERTS/ca.pem" "$jail"
@@ -63,7 +63,7 @@ python3 - <<-'EOF' &
 	    answer = b"\xc0\x0c\0\1\0\1\0\0\0\1\0\4\x7f\0\0\1" if known else b""
 	    s.sendto(q[:2] + b"\x81\x80\0\1" + (b"\0\1" if known else b"\0\0") + b"\0\0\0\0" + q[12:28] + answer, who)
 EOF
-bash tests/tools/server.sh "$tmp/server" --tls-port 6390 --tls-cert-file "$CERTS/db.pem" --tls-key-file "$CERTS/db.key" \
+bash tests/lib/tools/server.sh "$tmp/server" --tls-port 6390 --tls-cert-file "$CERTS/db.pem" --tls-key-file "$CERTS/db.key" \
 	--tls-ca-cert-file "$CERTS/ca.pem" --tls-auth-clients no &
 
 export NETFLOCK_URL=rediss://db.example:6390 SSL_CERT_FILE=/ca.pem

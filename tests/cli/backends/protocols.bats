@@ -3,11 +3,11 @@
 # suite: tier=ci area=backends
 # --protocol: locks of other programs.  What those send is said here with redis-cli, as redis-py's Lock does.
 # shellcheck disable=SC2154,SC2086,SC2034
-load ../common
-load ../fake
-load ../process
-load ../proxy
-load ../rights
+load ../../lib/bats/common
+load ../../lib/bats/fake
+load ../../lib/bats/process
+load ../../lib/bats/proxy
+load ../../lib/bats/rights
 
 setup_file() { common_setup_file; }
 setup() { common_setup; }

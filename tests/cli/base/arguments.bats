@@ -4,8 +4,8 @@
 # Only the names of a command's programs are stored.  unit/base/test_programs.c has the shell syntax, and
 # contract/arguments.bats the other backends.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
-load ../common
-load ../monitor
+load ../../lib/bats/common
+load ../../lib/bats/monitor
 
 setup() {
 	local program

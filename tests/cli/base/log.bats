@@ -3,9 +3,9 @@
 # suite: tier=full area=base
 # --log json and --syslog: where messages go, and in which form.
 # shellcheck disable=SC2086,SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../process
-load ../syslog
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/syslog
 
 # Each line of FILE as Python reads it: "LEVEL EVENT NAME: MESSAGE", or the values of these KEYS.
 objects() {

@@ -3,15 +3,15 @@
 # suite: tier=full area=build
 # Who builds with flags of his own, tests and installs that program.  The compiler here only notes what it was told.
 # shellcheck disable=SC2154
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup
 	tree=$BATS_TEST_TMPDIR/tree
-	mkdir -p "$tree/tests/runner"
+	mkdir -p "$tree/tests/lib/runner"
 	cp -r "$HERE"/{Makefile,README.md,src,man,completions} "$tree"
 	find "$tree"/src/{cmd,crontab,lock,options,run} -name '*.c' -delete # each would cost three processes in every build
-	cp -r "$HERE/tests/runner/rules.mk" "$tree/tests/runner"
+	cp -r "$HERE/tests/lib/runner/rules.mk" "$tree/tests/lib/runner"
 	cat >"$tree/cc" <<-'END'
 		#!/bin/sh
 		all="built with: $*"
@@ -158,7 +158,7 @@ assert_installs_what_was_built() {
 	goals=$(make_it help | sed -nE 's/^  ([a-z-]+)(, ([a-z]+))? .*/\1 \3/p')
 	assert_matches "$goals" 'static.*check-all.*tsan'
 	cp "$HERE/CHANGES.md" "$tree"
-	(cd "$HERE" && cp --parents tests/bench/*.[ch] tests/tools/*.[ch] tests/{sanitizers/fault,schedule/due}.c "$tree")
+	(cd "$HERE" && cp --parents tests/systems/bench/*.[ch] tests/lib/tools/*.[ch] tests/{cli/sanitizers/fault,faults/schedule/due}.c "$tree")
 	files() { find "$tree" -printf '%p %T@ %s\n' | sort; }
 	dry_runs() {
 		local goal

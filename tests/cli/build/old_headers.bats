@@ -3,7 +3,7 @@
 # suite: tier=ci area=build
 # The program and the tests' tools compile with headers that lack the system calls added after Linux 4.18.
 
-load ../../runner/environment.sh
+load ../../lib/runner/environment.sh
 
 # Since then, the numbers of new calls begin at 403.
 new_calls() { cc -E -dM -include sys/syscall.h - </dev/null | sed -nE 's/^#define __NR_(\w+) (4[0-9]{2})$/\1 \2/p' | awk '$2 >= 403'; }
@@ -20,7 +20,7 @@ new_calls() { cc -E -dM -include sys/syscall.h - </dev/null | sed -nE 's/^#defin
 	while read -r name number; do
 		printf '#ifdef SYS_%s\n_Static_assert(SYS_%s == %s, "wrong number");\n#endif\n' "$name" "$name" "$number"
 	done <<<"$calls" >"$old/numbers.c"
-	mapfile -t users < <(grep -rlE --include='*.c' "\b(SYS|__NR)_($(cut -d ' ' -f 1 <<<"$calls" | paste -sd '|'))\b" src tests/tools)
+	mapfile -t users < <(grep -rlE --include='*.c' "\b(SYS|__NR)_($(cut -d ' ' -f 1 <<<"$calls" | paste -sd '|'))\b" src tests/lib/tools)
 	[ ${#users[@]} -gt 0 ]
 	cc -std=c23 -D_GNU_SOURCE -isystem "$old" -Isrc -fsyntax-only "${users[@]}"
 	cc -std=c23 -isystem "$old" -fsyntax-only -include src/base/os/syscalls.h "$old/numbers.c"

@@ -3,7 +3,7 @@
 # suite: tier=ci area=build
 # What packages are made of.  The packages themselves are for "make check-packages" (tests/systems/packages.sh).
 # shellcheck disable=SC2154
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup
@@ -40,7 +40,7 @@ make_in() { env -i PATH="$PATH" TZ="${TZ:-UTC}" make -s -C "$@" 3>&- 4>&-; }
 }
 
 # The relative links of the Markdown files below $1 that lead nowhere.
-dead_links() { find "$1" -name '*.md' -exec python3 "$TESTS/tools/links.py" {} + 2>&1; }
+dead_links() { find "$1" -name '*.md' -exec python3 "$TESTS/lib/tools/links.py" {} + 2>&1; }
 
 @test "make install: the links of the installed documents work, and uninstall removes only what is ours" {
 	make_in "$HERE" install DESTDIR="$PWD" DOCDIR=/doc B="${NETFLOCK_BUILD:-build}" built=yes

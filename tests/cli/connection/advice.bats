@@ -3,8 +3,8 @@
 # suite: tier=quick area=connection,docs
 # Follow the advice of docs/operations.md and of doctor on a server that also holds an application's data.
 # shellcheck disable=SC2154,SC2030,SC2031  # bats sets output, and runs each test in a subshell
-load ../common
-load ../rights
+load ../../lib/bats/common
+load ../../lib/bats/rights
 
 # Each test has its own server, because the shared one has no configuration file.
 setup() {
@@ -25,7 +25,7 @@ app() { redis-cli -s "$DATA/s" "$@"; }
 is_up() { [[ $(app PING) =~ PONG|NOAUTH ]]; }
 info_has() { [ "$(app INFO | grep -cF "$1")" = "$(wc -l <<<"$1")" ]; }
 start() {
-	background "$TESTS/tools/redis-server.sh" "$@" --port 0 --unixsocket "$DATA/s" --dir "$DATA"
+	background "$TESTS/lib/tools/redis-server.sh" "$@" --port 0 --unixsocket "$DATA/s" --dir "$DATA"
 	APP=$PID
 	wait_until is_up
 }

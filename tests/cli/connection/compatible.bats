@@ -3,8 +3,8 @@
 # suite: tier=full area=connection
 # Managed services, proxies and servers that imitate Redis (docs/guarantees.md), emulated in front of a real server.
 # shellcheck disable=SC2154,SC2016
-load ../common
-load ../fake
+load ../../lib/bats/common
+load ../../lib/bats/fake
 
 setup() {
 	common_setup

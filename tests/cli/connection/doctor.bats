@@ -3,11 +3,11 @@
 # suite: tier=full area=connection
 # netflock doctor: each thing that can be wrong with a server, or with what we may do there, is found and told.
 # shellcheck disable=SC2154,SC2034,SC2314,SC2016,SC2030,SC2031,SC2086,SC2251
-load ../common
-load ../rights
-load ../fake
-load ../certificates
-load ../examples
+load ../../lib/bats/common
+load ../../lib/bats/rights
+load ../../lib/bats/fake
+load ../../lib/bats/certificates
+load ../../lib/bats/examples
 
 setup_file() {
 	export CERTS=$BATS_FILE_TMPDIR/certs CLOCKSHIM=$BATS_FILE_TMPDIR/clock ENDING

@@ -3,9 +3,9 @@
 # suite: tier=full area=connection
 # Where doctor's findings come from: the connection, CONFIG or INFO, the options, several servers, a directory and PATH.
 # shellcheck disable=SC2154,SC2030,SC2031
-load ../common
-load ../fake
-load ../several
+load ../../lib/bats/common
+load ../../lib/bats/fake
+load ../../lib/bats/several
 
 setup() {
 	common_setup

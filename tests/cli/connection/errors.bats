@@ -3,8 +3,8 @@
 # suite: tier=full area=connection
 # No server, not a server, or one that refuses: the right status, one clear line, nothing run, nothing left behind.
 # shellcheck disable=SC2086,SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034
-load ../common
-load ../second
+load ../../lib/bats/common
+load ../../lib/bats/second
 
 setup_file() {
 	common_setup_file
@@ -106,7 +106,7 @@ run_on_localhost() {
 	ip link set lo up
 	[ -z "${2:-}" ] || ip address add "$2" dev lo
 	trap 'kill -KILL "$server"; wait' EXIT
-	"$TESTS/tools/redis-server.sh" --bind "$1" --save '' --logfile log &
+	"$TESTS/lib/tools/redis-server.sh" --bind "$1" --save '' --logfile log &
 	server=$!
 	until redis-cli -h "$1" PING &>/dev/null; do kill -0 "$server"; done
 	"$NETFLOCK" -u redis://localhost job -- echo ran
@@ -289,7 +289,7 @@ second_misconf() { [[ $($RS SET x y) == *MISCONF* ]]; }
 
 @test "a Sentinel is named, and what to do" {
 	printf 'port 0\nunixsocket %s\n' "$BATS_TEST_TMPDIR/s" >"$BATS_TEST_TMPDIR/sentinel.conf"
-	background "$TESTS/tools/redis-server.sh" "$BATS_TEST_TMPDIR/sentinel.conf" --sentinel
+	background "$TESTS/lib/tools/redis-server.sh" "$BATS_TEST_TMPDIR/sentinel.conf" --sentinel
 	S=unix://$BATS_TEST_TMPDIR/s RS="redis-cli -s $BATS_TEST_TMPDIR/s"
 	wait_until second_answers
 	fails 78 sentinel -- -u "$S" "$lock"
@@ -383,7 +383,7 @@ second_busy() { [[ $($RS PING 2>&1) == *BUSY* ]]; }
 @test "whether it is a TLS port is asked only where nobody ever answered" {
 	listen true
 	fails 69 lock-not-run trouble=@is-it-tls trouble=@closed -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
-	background /usr/bin/env python3 "$TESTS/tools/fakeredis.py" 127.0.0.1:0 --forward "$SERVER_DIR/s" 'connect#2+ => close'
+	background /usr/bin/env python3 "$TESTS/lib/tools/fakeredis.py" 127.0.0.1:0 --forward "$SERVER_DIR/s" 'connect#2+ => close'
 	wait_for_line "$OUT" ':[0-9]'
 	local fake=$PID
 	terms 2000 200 200

@@ -3,8 +3,8 @@
 # suite: tier=ci area=connection,options
 # What a URL keeps of the file whose url it replaces.  doctor --show-config connects to nothing.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031
-load ../common
-load ../certificates
+load ../../lib/bats/common
+load ../../lib/bats/certificates
 
 setup_file() {
 	export CERTS=$BATS_FILE_TMPDIR/certs

@@ -3,9 +3,9 @@
 # suite: tier=ci area=connection
 # The server refuses the login that a URL inherits from a configuration file.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
-load ../common
-load ../fake
-load ../several
+load ../../lib/bats/common
+load ../../lib/bats/fake
+load ../../lib/bats/several
 
 setup_file() {
 	common_setup_file

@@ -3,8 +3,8 @@
 # suite: tier=ci area=connection
 # A URL with several hosts: which of them is the master, and what its replicas know.
 # shellcheck disable=SC2154,SC2034
-load ../common
-load ../several
+load ../../lib/bats/common
+load ../../lib/bats/several
 
 setup_file() {
 	common_setup_file
@@ -88,7 +88,7 @@ fails() {
 @test "a Sentinel that is behind the times sends us to a replica: it is not asked for anything" {
 	local port
 	port=$(free_port)
-	background python3 "$TESTS/tools/fakeredis.py" "127.0.0.1:$port" \
+	background python3 "$TESTS/lib/tools/fakeredis.py" "127.0.0.1:$port" \
 		"sentinel => reply *2\r\n\$9\r\n127.0.0.1\r\n\$5\r\n$(port b)"
 	wait_for_line "$OUT" :
 	fails 69 no-master-now server="$(address b)" -- -u "redis+sentinel://127.0.0.1:$port/db"

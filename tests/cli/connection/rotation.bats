@@ -3,8 +3,8 @@
 # suite: tier=full area=connection
 # A password is rotated while netflock holds a lock or waits for one.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2030,SC2031,SC2034
-load ../common
-load ../several
+load ../../lib/bats/common
+load ../../lib/bats/several
 
 setup() {
 	common_setup

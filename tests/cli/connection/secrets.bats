@@ -3,8 +3,8 @@
 # suite: tier=ci area=connection
 # Passwords: where they may come from, and that they are seen nowhere else.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2314,SC2016,SC2030,SC2031
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 # With what must be encoded in a URL; each also stands for its encoded form.
 SECRET='s3cr%t/w@rd'

@@ -3,7 +3,7 @@
 # suite: tier=ci area=connection,options
 # netflock does not guess its server: without a clear choice, every form exits with 78 and connects nowhere.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2030,SC2031  # bats sets variables; a form is a list of words
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup
@@ -107,7 +107,7 @@ all_refuse() {
 # Runs in a network namespace, which has the port 6379 to itself.
 with_local_server() {
 	ip link set lo up
-	"$TESTS/tools/redis-server.sh" --bind 127.0.0.1 --save '' >server.log &
+	"$TESTS/lib/tools/redis-server.sh" --bind 127.0.0.1 --save '' >server.log &
 	trap 'kill $!; wait' EXIT
 	./netflock --if-unreachable wait --wait 60 job echo ran
 }

@@ -3,11 +3,11 @@
 # suite: tier=full area=connection
 # rediss://: a real server with real certificates, good ones and bad ones.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034,SC2086
-load ../common
-load ../process
-load ../certificates
-load ../several
-load ../examples
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/certificates
+load ../../lib/bats/several
+load ../../lib/bats/examples
 
 # What is said of the certificate "elsewhere", with host=...
 FOR_DB2=(not-trusted whose=its fault=@for-another names="'db2.example', '192.0.2.2'")

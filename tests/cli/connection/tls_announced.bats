@@ -3,9 +3,9 @@
 # suite: tier=full area=connection
 # Which certificate is accepted from a server whose address a cluster or a Sentinel announces.
 # shellcheck disable=SC2154,SC2030,SC2031
-load ../common
-load ../certificates
-load ../several
+load ../../lib/bats/common
+load ../../lib/bats/certificates
+load ../../lib/bats/several
 
 # The URL names the cluster node a.  The node b has the lock.  The Sentinel s watches the server m.
 setup_file() {

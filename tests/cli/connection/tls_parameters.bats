@@ -3,10 +3,10 @@
 # suite: tier=full area=connection
 # The ssl_* parameters of redis-py's URLs that have no option, against a real server.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
-load ../common
-load ../process
-load ../certificates
-load ../several
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/certificates
+load ../../lib/bats/several
 
 setup_file() {
 	export CERTS=$BATS_FILE_TMPDIR/certs

@@ -3,9 +3,9 @@
 # suite: tier=full area=connection
 # The second connection of a run resumes the TLS session of the first.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
-load ../common
-load ../process
-load ../certificates
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/certificates
 
 setup_file() {
 	export CERTS=$BATS_FILE_TMPDIR/certs
@@ -23,7 +23,7 @@ teardown() {
 
 # start_proxy VERSION: TLS has the options that lead through it.
 start_proxy() {
-	background python3 -B "$TESTS/tools/tls_proxy.py" "$SERVER_DIR/s" "$CERTS/good.pem" "$CERTS/good.key" "$1"
+	background python3 -B "$TESTS/lib/tools/tls_proxy.py" "$SERVER_DIR/s" "$CERTS/good.pem" "$CERTS/good.key" "$1"
 	PROXY=$PID HANDSHAKES=$OUT
 	wait_for_line "$HANDSHAKES" '^[0-9]'
 	TLS=(-u "rediss://localhost:$(head -n 1 "$HANDSHAKES")" --cacert "$CERTS/ca.pem")

@@ -3,10 +3,10 @@
 # suite: tier=full area=connection
 # The files of --cacert, --cert and --key change or disappear while netflock runs.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
-load ../common
-load ../process
-load ../certificates
-load ../several
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/certificates
+load ../../lib/bats/several
 
 # The directories old and new have a CA each, and a client certificate from it.
 setup_file() {

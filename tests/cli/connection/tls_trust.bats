@@ -3,9 +3,9 @@
 # suite: tier=full area=connection
 # Which servers the system's trust store accepts: the bundle (SSL_CERT_FILE) and the hashed directory (SSL_CERT_DIR).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
-load ../common
-load ../process
-load ../certificates
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/certificates
 
 # The certificates, as $CERTS/NAME.pem.
 make_files() {

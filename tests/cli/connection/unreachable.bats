@@ -3,9 +3,9 @@
 # suite: tier=ci area=connection
 # --if-unreachable: no server answers before the command starts.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../process
-load ../fake
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/fake
 
 teardown() {
 	fake_ends

@@ -3,8 +3,8 @@
 # suite: tier=ci area=connection,options
 # The URL of an application: its parameters, its secrets, and the settings that it overrides.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2030,SC2031
-load ../common
-load ../second
+load ../../lib/bats/common
+load ../../lib/bats/second
 
 setup_file() {
 	common_setup_file

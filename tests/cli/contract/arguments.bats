@@ -3,7 +3,7 @@
 # The arguments of a command or a script reach neither a server nor a lock file.
 # shellcheck disable=SC2154,SC2086,SC2016  # the helpers set variables; $AS is a list of words
 load contract
-load ../cli/monitor
+load ../../lib/bats/monitor
 
 # bats test_tags=server
 @test "no request of a command, of acquire or of a descriptor has an argument" {

@@ -94,6 +94,6 @@ assert_refusal() {
 	protocols=$(netflock --dump-options | awk -F '\t' '$2 == "--protocol" && $4 == "run" { print $NF }')
 	assert_matches "$protocols" '^netflock ' protocols
 	for protocol in $protocols; do
-		grep -q "^$protocol " "$TESTS/contract/backends.txt" || fail "backends.txt has no row for $protocol"
+		grep -q "^$protocol " "$TESTS/cli/contract/backends.txt" || fail "backends.txt has no row for $protocol"
 	done
 }

@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154,SC2086,SC2119,SC2120,SC2059  # bats sets status; $AS is a list of words
 # What every file of the contract begins with:   load contract
 #
-# It reads the row of $BACKEND in backends.txt, and adds these helpers to those of cli/common.bash:
+# It reads the row of $BACKEND in backends.txt, and adds these helpers to those of lib/bats/common.bash:
 #
 #   $AS                       the options that choose the backend: try status $AS "$lock"
 #   $KEY                      the key of $lock; key_of NAME prints that of another lock
@@ -16,15 +16,15 @@
 #   start_script              a process for "acquire --pid" ($SCRIPT); end_script ends it
 #   assert_busy, assert_available   whether another run gets $lock
 
-load ../cli/common
-load ../cli/process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 read_backend() {
 	local name
 	while read -r name SET_UP KEY_FORMAT VANISH WAITING CAPABILITIES; do
 		[ "$name" != "${BACKEND:-}" ] || return 0
-	done <"$TESTS/contract/backends.txt"
-	fail "BACKEND='${BACKEND:-}' is not in backends.txt: use tests/contract/run BACKEND"
+	done <"$TESTS/cli/contract/backends.txt"
+	fail "BACKEND='${BACKEND:-}' is not in backends.txt: use tests/cli/contract/run BACKEND"
 }
 can() { [[ " $CAPABILITIES " == *" $1 "* ]]; }
 key_of() { printf "$KEY_FORMAT" "$1"; }

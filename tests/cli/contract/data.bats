@@ -3,7 +3,7 @@
 # Where a lock is a plain key, a mistyped name can be an application's data. netflock deletes it only for --token.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $AS and $TERMS are lists of words
 load contract
-load ../cli/suggested
+load ../../lib/bats/suggested
 
 # Every value has this number in it.
 MARKER=48151623

@@ -4,7 +4,7 @@
 # server can exclude them.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $AS and $TERMS are lists of words
 load contract
-load ../cli/descriptor
+load ../../lib/bats/descriptor
 
 # -n waits one I/O timeout at most for a keeper on its host, which a loaded machine may exceed.
 PATIENT="-t 5m --io-timeout 30s"

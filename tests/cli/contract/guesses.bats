@@ -3,8 +3,8 @@
 # "netflock stop JOB" must not start a second copy of JOB.
 # shellcheck disable=SC2154,SC2086,SC2016  # the helpers set variables; $AS is a list of words
 load contract
-load ../cli/by_hand
-load ../cli/suggested
+load ../../lib/bats/by_hand
+load ../../lib/bats/suggested
 
 # The program $lock, which prints "ran".  The long timeout keeps the check from giving up on a slow machine.
 make_job() {

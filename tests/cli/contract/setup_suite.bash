@@ -7,7 +7,7 @@ setup_suite() {
 	IFS=$' \t\n' # bats 1.8 leaves a comma there after --filter-tags
 	local BATS_TEST_DIRNAME=${BASH_SOURCE[0]%/*} BATS_FILE_TMPDIR=$BATS_SUITE_TMPDIR PATIENCE
 	load contract
-	load ../cli/several
+	load ../../lib/bats/several
 	read_backend
 	export AS SOCKETS DIR
 	common_setup_file

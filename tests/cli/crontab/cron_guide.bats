@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=crontab,docs
 # The commands of docs/cron.md do what the page says, and so do the steps of "Moving jobs to --crontab" in docs/install.md.
-# tests/guest/cron_guide.bats repeats the set-up with Debian's own packages.
+# tests/systems/guest/cron_guide.bats repeats the set-up with Debian's own packages.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../clock
-load ../examples
-load ../recipes
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/examples
+load ../../lib/bats/recipes
 
 PAGE=$HERE/docs/cron.md
 
@@ -25,7 +25,7 @@ set_up_in_namespace() {
 	ip address add 192.0.2.1/32 dev lo
 	trap 'kill -KILL "$server"; wait' EXIT
 	printf '%s\n' 'bind 127.0.0.1 -::1' 'save 3600 1' 'logfile log' "dir $PWD" >redis.conf
-	"$TESTS/tools/redis-server.sh" "$PWD/redis.conf" &
+	"$TESTS/lib/tools/redis-server.sh" "$PWD/redis.conf" &
 	server=$!
 	until redis-cli PING &>/dev/null; do kill -0 "$server"; done
 	sh -ec "$1"

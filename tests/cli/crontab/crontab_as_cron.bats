@@ -3,9 +3,9 @@
 # suite: tier=quick area=crontab
 # --as-cron: overlap, repeated lines, the directory, and lines that do not run.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/process
 
 # What a user would get by mail is in $said, whether cron or netflock sends it.
 cron_pass() {

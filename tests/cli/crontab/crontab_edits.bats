@@ -3,8 +3,8 @@
 # suite: tier=quick area=crontab
 # --crontab: which jobs are watched while files change.  Each path counts as a host.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 
 # passes FIRST LAST FILE...: each of the hosts makes a pass in each of these minutes after 03:00, without an alarm.
 passes() {

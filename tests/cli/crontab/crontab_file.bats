@@ -3,8 +3,8 @@
 # suite: tier=quick area=crontab
 # --crontab: the file, the names and options of its jobs, --dry-run and --rerun.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 
 @test "the whole line runs in the shell under the lock, with netflock's directory and streams" {
 	crontab '# netflock: job' "* * * * * pwd && cd / && '$NETFLOCK' status --names | tr a-z A-Z; echo \$0 \$SHELL >&2 # remark"

@@ -3,8 +3,8 @@
 # suite: tier=ci area=crontab
 # --crontab: the warning about counterparts with different programs.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 
 # deploy PROGRAM [MORE]: the file has one job, which replaces the job $OLD.
 deploy() {

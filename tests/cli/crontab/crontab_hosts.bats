@@ -3,9 +3,9 @@
 # suite: tier=quick area=crontab
 # --crontab: the active host, its standbys, and the counterparts of edited jobs.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/process
 
 ROSTER='netflock:{shop/}:freed:#roster'
 active() { $R HGET "$ROSTER" state | sed -n '2s/.* //p'; }

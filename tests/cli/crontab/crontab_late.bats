@@ -3,8 +3,8 @@
 # suite: tier=ci area=crontab early
 # --crontab: a run that ends during an outage reports its result afterwards (rules.md: a late result).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086,SC2119
-load ../common
-load ../crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 
 # With $GATED, a run waits for the gate.  It exits with the status in $END.
 job_with() { # OPTIONS

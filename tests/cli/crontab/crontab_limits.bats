@@ -3,8 +3,8 @@
 # suite: tier=ci area=crontab
 # A crontab under a process limit, and one with many errors.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 
 # limited COUNT [OPTION...]: a pass in the background, as a user who has no other process but may use the test's files.
 limited() {

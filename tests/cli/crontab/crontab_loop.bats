@@ -3,9 +3,9 @@
 # suite: tier=ci area=crontab
 # --crontab --loop, and how a crontab shuts down.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/process
 
 # A shell without job control starts background commands with INT ignored.
 loop() { background setsid env --default-signal=INT "$NETFLOCK" --crontab "$FILE" --loop "$@" shop; }

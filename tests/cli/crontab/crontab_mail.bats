@@ -3,8 +3,8 @@
 # suite: tier=quick area=crontab
 # The output of jobs under --as-cron: mails, and the log.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119,SC2120
-load ../common
-load ../crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 
 # By default, each mail becomes a file in inbox/, whose first line has the arguments.
 STORE='{ printf "[%s]" "$@"; echo; cat; } >new.$$ && mv new.$$ inbox/'

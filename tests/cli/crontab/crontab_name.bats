@@ -3,9 +3,9 @@
 # suite: tier=ci area=crontab
 # The name of a crontab in --pause, --resume and history, and the name of its job in --crontab.
 # shellcheck disable=SC2154,SC2016
-load ../common
-load ../crontab
-load ../rights
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/rights
 
 # deploy TIME JOB...: a pass of a file whose jobs are due at five past each hour.
 deploy() {

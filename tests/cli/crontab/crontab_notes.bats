@@ -3,8 +3,8 @@
 # suite: tier=ci area=crontab
 # --crontab: the list of --dry-run, the notes, and which job a comment belongs to.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 
 # assert_notes 'LINE...' [OPTION]...: a dry run succeeds, and has notes on exactly these lines.
 assert_notes() {

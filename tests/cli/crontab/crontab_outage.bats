@@ -3,8 +3,8 @@
 # suite: tier=ci area=crontab
 # With --as-cron, a line without a comment does not depend on its lock (rules.md: an advisory lease).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086,SC2119
-load ../common
-load ../crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 
 # Any mail goes to the file "mails".  The passes reach the server through $LINK.
 plain() { # [COMMAND]

@@ -3,10 +3,10 @@
 # suite: tier=quick area=crontab
 # --crontab: what one pass starts, and its exit status.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
-load ../process
-load ../rights
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/process
+load ../../lib/bats/rights
 
 offline() { NETFLOCK_URL=unix://$PWD/none "$@" --connect-timeout "$(stretch 50)ms"; }
 has_child() { pgrep -P "$PID"; }

@@ -3,8 +3,8 @@
 # suite: tier=ci area=crontab
 # A line whose runs hang (rules.md: a pile of runs).  protocols/operations/pile.py has the cases of the count.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 
 AS_CRON=(--crontab shop.cron --as-cron --ttl 6h)
 LINE='* * * * * echo $$ >>"$STARTS"; exec sleep 600'

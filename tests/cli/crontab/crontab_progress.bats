@@ -3,10 +3,10 @@
 # suite: tier=ci area=crontab limit=600 early
 # --crontab: a host keeps the crontab during a long edit, but only while it makes progress.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
-load ../process
-load ../proxy
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/process
+load ../../lib/bats/proxy
 
 stretch_into BATS_TEST_TIMEOUT 300 # for 10,000 jobs
 BATCH=256

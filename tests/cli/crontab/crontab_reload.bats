@@ -3,10 +3,10 @@
 # suite: tier=ci area=crontab
 # A loop follows its configuration files.  Database 1 of the server stands for another server.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119,SC2120
-load ../common
-load ../crontab
-load ../certificates
-load ../second
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/certificates
+load ../../lib/bats/second
 
 teardown() {
 	second_end

@@ -3,10 +3,10 @@
 # suite: tier=ci area=crontab,operator
 # From the alarm to the repair: the line of a job, the advice on --rerun, and the attempts that are left.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
-load ../by_hand
-load ../suggested
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/by_hand
+load ../../lib/bats/suggested
 
 source_of() { job '.source | .file, .lines, .host' "$1"; }
 attempts_left() { job '.attempts_left // 0' "$1"; }

@@ -4,10 +4,10 @@
 # --crontab: a pass keeps trying while a job may be due (rules.md: a short outage).
 # These tests need the default timeouts.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
-load ../process
-load ../proxy
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/process
+load ../../lib/bats/proxy
 
 teardown() {
 	proxy_end

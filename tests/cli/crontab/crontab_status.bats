@@ -3,9 +3,9 @@
 # suite: tier=ci area=crontab,operator
 # status of a crontab as a whole.  No job is due while two hosts take part, so no standby waits.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
-load ../rights
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/rights
 
 metric() { netflock status --prometheus "${@:2}" | sed -n "s/^netflock_crontab_$1{.*} //p" | xargs; }
 
@@ -131,7 +131,7 @@ assert_check() {
 	clock 03:15
 	crontab "$(entry a @monthly)"
 	quiet_pass
-	run env TERM=xterm python3 "$TESTS/tools/pty.py" -- "$NETFLOCK" status
+	run env TERM=xterm python3 "$TESTS/lib/tools/pty.py" -- "$NETFLOCK" status
 	assert_equal "${output//$'\r'/}" "no locks in use; 'netflock status --all' lists the idle jobs"
 	try status
 	assert_silent

@@ -3,9 +3,9 @@
 # suite: tier=ci area=crontab
 # --crontab: a takeover repeats no due time of another zone, and no run that flock guards.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
-load ../common
-load ../crontab
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/process
 
 BERLIN=Europe/Berlin
 # Spare the next host the head start of the active one, whose loop has left.

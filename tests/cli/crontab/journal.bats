@@ -3,8 +3,8 @@
 # suite: tier=ci area=crontab
 # A loop with --as-cron and --syslog logs through stderr if that is systemd's journal.
 # shellcheck disable=SC2154,SC2030,SC2031
-load ../common
-load ../syslog
+load ../../lib/bats/common
+load ../../lib/bats/syslog
 
 setup() {
 	common_setup

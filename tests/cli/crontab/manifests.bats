@@ -3,10 +3,10 @@
 # suite: tier=full area=crontab,docs
 # The probe and the settings of the manifests in contrib/kubernetes. contrib.bats runs their containers.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2034
-load ../common
-load ../clock
-load ../examples
-load ../recipes
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/examples
+load ../../lib/bats/recipes
 
 field() { contrib "kubernetes/$1" | sed -n "s/^ *$2: //p"; }
 probe() { as_shell "$(contrib kubernetes/crontab.yaml | sed -n '/startupProbe:/,$s/^ *command: //p' | jq -r @sh)"; }

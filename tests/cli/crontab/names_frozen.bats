@@ -3,7 +3,7 @@
 # suite: tier=quick area=crontab,base,releases
 # Crontab jobs keep their released names.  The corpus, names_frozen.txt, describes its own format.
 
-load ../../runner/environment.sh
+load ../../lib/runner/environment.sh
 
 CORPUS=$BATS_TEST_DIRNAME/names_frozen.txt
 NETFLOCK=${NETFLOCK:-$BATS_TEST_DIRNAME/../../../build/netflock}

@@ -1,9 +1,9 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=docs early
-# The columns of netflock and flock in docs/internals/comparison.md say what tests/bench/compare.sh sees.
+# The columns of netflock and flock in docs/internals/comparison.md say what tests/systems/bench/compare.sh sees.
 # shellcheck disable=SC2154
-load ../common
+load ../../lib/bats/common
 
 # cell TOOL EXPERIMENT: what the page says, up to the first comma.
 cell() {
@@ -28,7 +28,7 @@ check() {
 		*:held) line='the next command waits; still running: command child' watch=1 ;;
 		*) fail "$1 $name: the page says '$says'" ;;
 		esac
-		WATCH=$watch LATER=0 run --separate-stderr "$TESTS/bench/compare.sh" "$1" "$name" 3>&- 4>&-
+		WATCH=$watch LATER=0 run --separate-stderr "$TESTS/systems/bench/compare.sh" "$1" "$name" 3>&- 4>&-
 		assert_status 0
 		assert_output_line "$1 $name: $line"
 	done

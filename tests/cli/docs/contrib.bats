@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=docs
 # The files in contrib for cron, systemd, containers and Kubernetes are the recipes, and they work.
-# These tests imitate systemd and Docker; tests/guest runs the real ones.
+# These tests imitate systemd and Docker; tests/systems/guest runs the real ones.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../clock
-load ../examples
-load ../recipes
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/examples
+load ../../lib/bats/recipes
+load ../../lib/bats/process
 
 # The command in the crontab of a recipe.
 # A recipe's crontab line with only the job's program, since units and pods have no shell.

@@ -3,7 +3,7 @@
 # suite: tier=full area=docs
 # The demo fails with a netflock that is broken, and leaves nothing behind.  readme.bats runs it with the real one.
 # shellcheck disable=SC2154,SC2016  # the helpers set variables; the stand-in expands its words
-load ../common
+load ../../lib/bats/common
 
 # assert_demo_fails PATTERN CODE MESSAGE: netflock runs CODE first, if its arguments match PATTERN.
 assert_demo_fails() {

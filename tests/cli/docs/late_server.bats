@@ -3,10 +3,10 @@
 # suite: tier=ci area=docs
 # The examples that run unattended do their work even if the server is down when the call begins.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../clock
-load ../examples
-load ../recipes
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/examples
+load ../../lib/bats/recipes
 
 # Each row has a function that prints an example as a shell command, and the arguments of that function.
 UNATTENDED=(

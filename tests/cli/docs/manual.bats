@@ -3,8 +3,8 @@
 # suite: tier=ci area=docs
 # The manual's examples are run as they stand there.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2046,SC2086,SC1112
-load ../common
-load ../examples
+load ../../lib/bats/common
+load ../../lib/bats/examples
 
 # The names of locks are the examples' own: each test begins with an empty server.
 setup() { common_setup && examples_setup && $R FLUSHALL; }

@@ -4,10 +4,10 @@
 # The commands of "Moving to netflock" in docs/recipes.md do what the page says.
 # For flock, the old command passes the same test. Debian lacks the other tools; see docs/internals/testing.md.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../clock
-load ../examples
-load ../recipes
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/examples
+load ../../lib/bats/recipes
 
 FLOCK='flock -n /run/lock/sync ./sync'
 

@@ -3,8 +3,8 @@
 # suite: tier=quick area=docs
 # What README.md shows is run as it stands there, and prints what is shown there.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
-load ../common
-load ../examples
+load ../../lib/bats/common
+load ../../lib/bats/examples
 
 setup() { common_setup && examples_setup && $R FLUSHALL; }
 
@@ -25,10 +25,10 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 }
 
 @test "every link in the documents leads to a file, and to a heading there" {
-	run python3 "$TESTS/tools/links.py" "$HERE"/{.,docs,docs/internals,src}/*.md "$HERE"/tests/*/README.md
+	run python3 "$TESTS/lib/tools/links.py" "$HERE"/{.,docs,docs/internals,src}/*.md "$HERE"/tests/{*,*/*}/README.md
 	assert_output ""
 	printf '# A b\n[1](#a-b) [2](#c) [3](none.md)\n' >"$BATS_TEST_TMPDIR/page.md"
-	run python3 "$TESTS/tools/links.py" "$BATS_TEST_TMPDIR/page.md"
+	run python3 "$TESTS/lib/tools/links.py" "$BATS_TEST_TMPDIR/page.md"
 	assert_output $'page.md: #c\npage.md: none.md'
 }
 
@@ -36,7 +36,7 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 	local targets target
 	targets=$(readme_example start | grep -oE '(bootstrap.sh|make) [a-z]+' | cut -d ' ' -f 2 | xargs)
 	assert_equal "$targets" 'demo check install'
-	for target in $targets; do grep -q "^$target:" "$HERE/Makefile" "$HERE/tests/runner/rules.mk"; done
+	for target in $targets; do grep -q "^$target:" "$HERE/Makefile" "$HERE/tests/lib/runner/rules.mk"; done
 	sh -n "$HERE/bootstrap.sh"
 	run --separate-stderr sh "$HERE/contrib/demo.sh" 3>&- 4>&-
 	assert_status 0

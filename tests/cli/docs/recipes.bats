@@ -3,10 +3,10 @@
 # suite: tier=quick area=docs
 # The commands of docs/recipes.md do what the page says. moving.bats has its last section, contrib.bats its files.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../clock
-load ../examples
-load ../recipes
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/examples
+load ../../lib/bats/recipes
 
 @test "every block of the page has a name and a test" {
 	local name
@@ -14,7 +14,7 @@ load ../recipes
 	assert_equal "$(grep '^<!-- example: ' "$PAGE" | sort | uniq -d)" "" "names that are used twice"
 	while read -r name; do
 		grep -qE "\(block ${name}[ )]" "$TESTS"/cli/{docs/recipes,docs/moving,operator/prometheus}.bats ||
-			grep -qF "after_reset ${name#inside-};" "$TESTS/guest/inside.bats" || fail "$name: no test"
+			grep -qF "after_reset ${name#inside-};" "$TESTS/systems/guest/inside.bats" || fail "$name: no test"
 	done < <(sed -n 's/^<!-- example: \(.*\) -->$/\1/p' "$PAGE")
 }
 

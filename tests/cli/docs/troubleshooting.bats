@@ -3,8 +3,8 @@
 # suite: tier=full area=docs
 # The commands of docs/operations.md are run, and its errors are provoked and cured as it says.
 # shellcheck disable=SC2154,SC2034,SC2016,SC2030,SC2031
-load ../common
-load ../examples
+load ../../lib/bats/common
+load ../../lib/bats/examples
 
 PAGE=$HERE/docs/operations.md
 README=$PAGE # for readme_example
@@ -58,7 +58,7 @@ $(incident 3)"
 	release_holder
 }
 
-confirmed() { run in_place python3 -S "$TESTS/tools/pty.py" 'expect:y/N' 'send:y\n' -- sh -c "$1" && assert_status 0; }
+confirmed() { run in_place python3 -S "$TESTS/lib/tools/pty.py" 'expect:y/N' 'send:y\n' -- sh -c "$1" && assert_status 0; }
 
 @test "incident: a crontab's jobs are stopped, and then everything else" {
 	hold shop/drain

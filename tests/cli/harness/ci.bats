@@ -3,11 +3,11 @@
 # suite: tier=ci area=harness
 # The stages, the total and the exit status of .ci/run and of "make check-all", with stubs for what they call.
 # shellcheck disable=SC2154,SC2016  # bats sets $lines; text for the stub
-load ../common
+load ../../lib/bats/common
 
 # assert_ci CODE STATUS TOTAL: the stub runs CODE, then reports two passed tests in each of the four stages.
 assert_ci() {
-	(cd "$HERE" && cp --parents .ci/run tests/tools/stages.sh "$BATS_TEST_TMPDIR")
+	(cd "$HERE" && cp --parents .ci/run tests/lib/tools/stages.sh "$BATS_TEST_TMPDIR")
 	printf '%s\n' "$1" 'echo "2 passed, 0 failed"' >"$BATS_TEST_TMPDIR/bootstrap.sh"
 	run "$BATS_TEST_TMPDIR/.ci/run"
 	assert_status "$2"
@@ -20,7 +20,7 @@ check_all() {
 	: >calls
 	printf '#!/bin/sh\necho "$TEST_SEED" $* >>"%s"; echo "2 passed, 0 failed, 1 skipped"\n' "$PWD/calls" >stub
 	chmod +x stub
-	MAKE=$PWD/stub run sh "$TESTS/runner/all.sh" "$@"
+	MAKE=$PWD/stub run sh "$TESTS/lib/runner/all.sh" "$@"
 }
 
 @test "CI adds up its stages, and fails if any of them fails or no test runs" {

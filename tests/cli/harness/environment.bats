@@ -4,7 +4,7 @@
 # The tests do not depend on the user's language, time zone or shell: runner/environment.sh.
 # shellcheck disable=SC2016  # text for other shells
 
-load ../../runner/environment.sh
+load ../../lib/runner/environment.sh
 
 setup() {
 	TESTS=$BATS_TEST_DIRNAME/../..
@@ -23,14 +23,14 @@ as_other_user() {
 }
 
 @test "a test that bats starts directly has none of the user's settings, and keeps those of its own file" {
-	printf '%s\n' "load '$TESTS/cli/common'" 'setup_file() { export COLUMNS=33; }' 'setup() { :; }' 'teardown() { :; }' \
+	printf '%s\n' "load '$TESTS/lib/bats/common'" 'setup_file() { export COLUMNS=33; }' 'setup() { :; }' 'teardown() { :; }' \
 		'@''test probe { echo "$(sh probe) $(printenv COLUMNS)" >result; }' >probe.bats
 	as_other_user bats probe.bats
 	[ "$(<result)" = "$EXPECTED 33" ]
 }
 
 @test "a test that a runner starts has none of the user's settings" {
-	as_other_user PYTHONPATH="$TESTS/runner" python3 -B -c 'import environment, os
+	as_other_user PYTHONPATH="$TESTS/lib/runner" python3 -B -c 'import environment, os
 environment.reset_environment()
 os.system("sh probe >result")'
 	[ "$(<result)" = "$EXPECTED" ]

@@ -3,8 +3,8 @@
 # suite: tier=quick area=harness
 # The helpers find the processes that a test leaves behind, and need no privilege for that.
 # shellcheck disable=SC2154  # common.bash sets $lock
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 @test "netflock's processes are found by a caller who may not read their environment" {
 	not_in_gvisor 'a private /proc/PID/environ'

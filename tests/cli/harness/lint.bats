@@ -3,13 +3,13 @@
 # suite: tier=full area=harness
 # "make lint" in a scratch repository whose first commit is the exempt one.
 # shellcheck disable=SC2154,SC2016  # bats sets $output; the samples are literal text
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup
 	mkdir -p "$BATS_TEST_TMPDIR/tree/src/"{a/b,lock}
 	cd "$HERE" || return
-	cp --parents Makefile src/assemble.sh tests/{runner/rules.mk,source/lint.sh} \
+	cp --parents Makefile src/assemble.sh tests/lib/{runner/rules.mk,source/lint.sh} \
 		.{clang-format,clang-tidy,flake8,gitignore,luacheckrc,mypy.ini} "$BATS_TEST_TMPDIR/tree"
 	cd "$BATS_TEST_TMPDIR/tree" || return
 	seq -f 'old%g = 1' 20 >src/old.lua

@@ -1,9 +1,9 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=harness
-# tests/tools/query.c, through which the other tests read the server, agrees with redis-cli.
+# tests/lib/tools/query.c, through which the other tests read the server, agrees with redis-cli.
 # shellcheck disable=SC2154,SC2086  # bats sets $status; lists of words
-load ../common
+load ../../lib/bats/common
 
 outcome() { "$@" 2>&1 || echo "status $?"; }
 assert_agrees() { cmp <(outcome "$TOOLS/query" "$@") <(outcome redis-cli "$@") || fail "$*"; }

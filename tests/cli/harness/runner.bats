@@ -3,14 +3,15 @@
 # suite: tier=full area=harness
 # tests/run in a scratch tree: which tests the headers select, and how skips and left-overs count.
 # shellcheck disable=SC2154,SC2016  # bats sets $lines; text for other shells
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup
-	mkdir -p "$BATS_TEST_TMPDIR"/tests/{cli,mutants}
+	mkdir -p "$BATS_TEST_TMPDIR"/tests/{cli,lib/mutants}
 	cd "$BATS_TEST_TMPDIR" || return
-	cp -r "$TESTS"/{run,runner} tests
-	echo 'MUTANTS = []' >tests/mutants/table.py
+	cp "$TESTS/run" tests
+	cp -r "$TESTS/lib/runner" tests/lib
+	echo 'MUTANTS = []' >tests/lib/mutants/table.py
 }
 
 runner() { run env -i PATH="${PATH#"$BATS_LIBEXEC":}" ${seed:+TEST_SEED="$seed"} tests/run "$@" 3>&- 4>&-; }
@@ -26,7 +27,7 @@ bats_file() {
 		[[ $title != long* ]] || echo '# bats test_tags=long'
 		echo "@""test \"$title\" { echo '$1/${title%(*}' >>ran; }"
 	done
-	echo "MUTANTS += [('', ['cli/$1: named(1)', 'cli/$1: named(2)'])]" >>tests/mutants/table.py
+	echo "MUTANTS += [('', ['cli/$1: named(1)', 'cli/$1: named(2)'])]" >>tests/lib/mutants/table.py
 } >"tests/cli/$1.bats"
 
 assert_runs() { # OPTION TEST...
@@ -91,17 +92,6 @@ assert_runs() { # OPTION TEST...
 		assert_status 1
 		assert_output_matches '^tests/cli/b.bats: .*header.py$'
 	done
-}
-
-@test "a job is named without its folder, and a name that is taken fails every tier" {
-	mkdir tests/cli/{base,build}
-	program cli/base/a 'tier=quick area=base' 'echo ok 1'
-	runner --list
-	assert_output cli/a
-	program cli/build/a 'tier=full area=build'
-	runner --quick
-	assert_status 1
-	assert_output_line 'tests/cli/build/a.sh: another job is also named cli/a'
 }
 
 @test "a skip on the line before a result counts for that result alone" {

@@ -3,7 +3,7 @@
 # suite: tier=full area=protocol
 # contrib/client.py, which follows protocol.md, uses the same locks as netflock.
 # shellcheck disable=SC2154,SC2034,SC2016,SC2030,SC2031,SC2086
-load ../cli/common
+load ../../lib/bats/common
 
 setup() {
 	common_setup
@@ -13,7 +13,7 @@ setup() {
 
 # by_python LABEL MODE [OPTION=MS]... and by_netflock LABEL MODE do the same work in the background: see client_user.py.
 by_python() {
-	background /usr/bin/python3 "$TESTS/interop/client_user.py" "$lock" "$1" "$2" \
+	background /usr/bin/python3 "$TESTS/cli/interop/client_user.py" "$lock" "$1" "$2" \
 		ttl=$TTL grace=$KILL_AFTER timeout=$IO_TIMEOUT "${@:3}"
 }
 by_netflock() {

@@ -18,7 +18,7 @@ from client import Lock, LockError
 
 name, label, mode, *options = sys.argv[1:]
 options = {key: int(value) for key, value in (option.split("=") for option in options)}
-options["scripts"] = os.path.dirname(__file__) + "/../../build/lua"  # Not those of an installed netflock.
+options["scripts"] = os.path.dirname(__file__) + "/../../../build/lua"  # Not those of an installed netflock.
 TURNS = os.environ["TURNS"]
 
 

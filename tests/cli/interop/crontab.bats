@@ -3,8 +3,8 @@
 # suite: tier=ci area=crontab,releases
 # Hosts with the last release and with this one share a crontab: its job names, its roster and its pauses.
 # shellcheck disable=SC2154,SC2030,SC2031
-load ../cli/common
-load ../cli/crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 load released
 
 setup() {
@@ -20,7 +20,7 @@ assert_same_jobs() {
 	local sources
 	mapfile -t sources < <(find "$RELEASED/src/base" -name programs.c -o -name mask.c)
 	assert_equal "${#sources[@]}" 2 'released sources'
-	python3 "$TESTS/interop/crontab_lines.py" "${TEST_SEED:-1}" 4000 \
+	python3 "$TESTS/cli/interop/crontab_lines.py" "${TEST_SEED:-1}" 4000 \
 		"$HERE"/src/base/{text/programs,secrets/mask}.c "${sources[@]}" >"$FILE"
 	old names >old.names 2>/dev/null
 	new names >new.names 2>/dev/null

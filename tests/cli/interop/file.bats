@@ -3,8 +3,8 @@
 # suite: tier=full area=backends
 # --url file:DIR: locks without a server, which flock(1) and Python's portalocker take, too.
 # shellcheck disable=SC2154,SC2016,SC2034,SC2030,SC2031,SC2086
-load ../cli/common
-load ../cli/process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

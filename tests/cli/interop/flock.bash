@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2119,SC2154  # common.bash has optional arguments, and sets variables
-# Runs one shell snippet with util-linux's flock and with netflock called as "flock".   load ../cli/common; load flock
+# Runs one shell snippet with util-linux's flock and with netflock called as "flock".   load ../../lib/bats/common; load flock
 #
 #   compare [PARTIES]... <<-'EOF'
 #   	SNIPPET
@@ -45,8 +45,8 @@ other_host_start() {
 # other_party PARTIES DIRECTORY: set $other to the words that run a command as the other party.
 other_party() {
 	case $1 in
-	ours-theirs) other="env PATH=$THEIRS:$TESTS/interop/flock:/usr/bin:/bin" ;;
-	theirs-ours) other="env PATH=$OURS:$TESTS/interop/flock:/usr/bin:/bin" ;;
+	ours-theirs) other="env PATH=$THEIRS:$TESTS/cli/interop/flock:/usr/bin:/bin" ;;
+	theirs-ours) other="env PATH=$OURS:$TESTS/cli/interop/flock:/usr/bin:/bin" ;;
 	*hosts)
 		mkdir "/proc/$OTHER_HOST/root$2"
 		other="nsenter -t $OTHER_HOST --mount --net --root env -C $2"
@@ -62,7 +62,7 @@ transcript() {
 	mkdir "$3" "$sync"
 	mkfifo "$sync/started"
 	other_party "$1" "$3"
-	timeout -s KILL "$(stretch "$PATIENCE")" env -C "$3" --default-signal PATH="$first:$TESTS/interop/flock:$PATH" \
+	timeout -s KILL "$(stretch "$PATIENCE")" env -C "$3" --default-signal PATH="$first:$TESTS/cli/interop/flock:$PATH" \
 		SHELL="$(command -v "$2")" PARTIES="$1" OTHER="$other" SYNC="$sync" "$2" "$BATS_TEST_TMPDIR/snippet" \
 		</dev/null >>"$sync/stdout" 2>>"$sync/stderr" || status=$?
 	sed -E 's/took [0-9]+\.[0-9]{6} seconds$/took N seconds/' "$sync/stdout"
@@ -74,7 +74,7 @@ compare() {
 	local text parties shell run runs=() pids=() bad=0
 	[ $# -gt 0 ] || set -- theirs ours
 	text=$(cat) COMPARISONS=$((${COMPARISONS:-0} + 1))
-	printf '. %q\n%s\n' "$TESTS/interop/flock/prelude.sh" "${text%%$'\n---\n'*}" >"$BATS_TEST_TMPDIR/snippet"
+	printf '. %q\n%s\n' "$TESTS/cli/interop/flock/prelude.sh" "${text%%$'\n---\n'*}" >"$BATS_TEST_TMPDIR/snippet"
 	printf '%s\n' "${text#*$'\n---\n'}" >"$BATS_TEST_TMPDIR/expected"
 	for parties; do
 		for shell in dash bash; do

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=backends
 # The command line of util-linux's flock and of ours, compared on one host.  flock.bash explains the format.
-load ../cli/common
+load ../../lib/bats/common
 load flock
 
 # bats test_tags=long

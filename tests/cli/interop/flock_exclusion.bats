@@ -3,7 +3,7 @@
 # suite: tier=full area=supervisor,backends
 # Who excludes whom.  Each snippet gives the same transcript with util-linux's flock, with ours, with one of each in both
 # directions, and with ours on two hosts that share only the server.  flock.bash explains the format.
-load ../cli/common
+load ../../lib/bats/common
 load flock
 
 setup_file() {

@@ -4,8 +4,8 @@
 # netflock called as "flock", where util-linux 2.38 is no reference: the server, the configuration, resets, later options and
 # the known differences.  flock.bash explains the format of "compare".
 # shellcheck disable=SC2016,SC2030,SC2031,SC2034,SC2154  # words for inner shells; what bats and common.bash set
-load ../cli/common
-load ../cli/process
+load ../../lib/bats/common
+load ../../lib/bats/process
 load flock
 
 setup() {
@@ -326,7 +326,7 @@ leads_session() { [ "$(ps -o sid= -p "$1")" -eq "$1" ]; }
 
 @test "flock prints nothing on a terminal while it waits" {
 	hold "$FILE"
-	TERM=xterm background python3 "$TESTS/tools/pty.py" expect:ran -- "$OURS/flock" f echo ran
+	TERM=xterm background python3 "$TESTS/lib/tools/pty.py" expect:ran -- "$OURS/flock" f echo ran
 	local silent=$PID screen=$OUT
 	wait_for_waiters 1 "$FILE"
 	# netflock itself begins later, so flock would have shown the wait by the time that netflock does.

@@ -3,7 +3,7 @@
 # suite: tier=full area=supervisor,backends
 # On a bad day, the link excludes whatever util-linux's flock excludes on one host.  flock.bash explains the format.
 # shellcheck disable=SC2030,SC2031  # each test has its own environment
-load ../cli/common
+load ../../lib/bats/common
 load flock
 
 setup() {

@@ -3,8 +3,8 @@
 # suite: tier=ci area=operator,releases
 # The summaries of jobs on a server that the last release uses, too.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
-load ../cli/common
-load ../cli/health
+load ../../lib/bats/common
+load ../../lib/bats/health
 load released
 
 setup() {

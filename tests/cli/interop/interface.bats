@@ -3,7 +3,7 @@
 # suite: tier=ci area=options,releases
 # The settings, exit statuses, environment and JSON of the last release still work. Its program gives the expected values.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
-load ../cli/common
+load ../../lib/bats/common
 load released
 
 setup() {

@@ -3,7 +3,7 @@
 # suite: tier=ci area=protocol,releases
 # This version and the last release share their locks. The released program gives the expected values.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
-load ../cli/common
+load ../../lib/bats/common
 load released
 
 setup() {
@@ -17,7 +17,7 @@ PROTOCOLS="python-redis-lock redis-py redilock portalocker"
 
 # The released client_user.py loads the released Lua scripts.
 python_turn() {
-	PYTHONPATH=$RELEASED/contrib background /usr/bin/python3 -B "$RELEASED/tests/interop/client_user.py" "$lock" "$1" once
+	PYTHONPATH=$RELEASED/contrib background /usr/bin/python3 -B "$RELEASED/tests/cli/interop/client_user.py" "$lock" "$1" once
 }
 turn_by() { if [ "$1" = python ]; then python_turn "$2"; else "$1" take_turn "$2"; fi; }
 

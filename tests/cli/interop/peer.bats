@@ -4,7 +4,7 @@
 # peer.py sends what python-redis-lock and redilock send, command by command.  These transcripts are what MONITOR shows of the
 # real ones (4.0.1 and 0.5.0 with redis-py 4.3.4); A and B are the tokens of the two.
 # shellcheck disable=SC2154,SC2034,SC2086
-load ../cli/common
+load ../../lib/bats/common
 load peers
 
 setup() {

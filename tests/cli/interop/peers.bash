@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2034,SC2154,SC2086,SC2119,SC2120  # bats sets status, output; files use $AS; lists of words
-# The other side of --protocol $PROTOCOL, a Python program that wants $lock:   load ../cli/common; load peers
+# The other side of --protocol $PROTOCOL, a Python program that wants $lock:   load ../../lib/bats/common; load peers
 #
 #   $AS                        makes it netflock's, too: try $AS "$lock" -- true
 #   like PROTOCOL              from here on it is another one
@@ -12,7 +12,7 @@
 #   $KEY                       where the lock is
 
 PROTOCOL=${PROTOCOL:-redis-py}
-PEER_PY=$HERE/tests/interop/peer.py
+PEER_PY=$HERE/tests/cli/interop/peer.py
 # The libraries are the system's: what a version manager puts in front of its python3 has none.
 [ "$(type -P python3)" = /usr/bin/python3 ] || PATH=/usr/bin:/bin:$PATH
 

@@ -3,13 +3,13 @@
 # suite: tier=full area=backends
 # --protocol portalocker, next to Python programs: Debian's portalocker is "2", what 4.0 and later send is "4" (subscriber.py).
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2030,SC2031
-load ../cli/common
-load ../cli/fake
-load ../cli/process
-load ../cli/rights
+load ../../lib/bats/common
+load ../../lib/bats/fake
+load ../../lib/bats/process
+load ../../lib/bats/rights
 PROTOCOL=portalocker
 load peers
-PEER_PY=$HERE/tests/interop/subscriber.py
+PEER_PY=$HERE/tests/cli/interop/subscriber.py
 
 python() { python3 "$PEER_PY" "$1" "$2" "$lock" "${@:3}" 3>&- 4>&-; }
 

@@ -3,11 +3,11 @@
 # suite: tier=full area=backends
 # for each PROTOCOL: redis-py python-redis-lock redilock
 # What must hold between netflock and a Python program, whatever library that uses.  tests/run runs this file once for each
-# of them; by hand: PROTOCOL=redilock bats tests/interop/protocols.bats
-# What holds between two netflocks is in tests/contract.
+# of them; by hand: PROTOCOL=redilock bats tests/cli/interop/protocols.bats
+# What holds between two netflocks is in tests/cli/contract.
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2153
-load ../cli/common
-load ../cli/process
+load ../../lib/bats/common
+load ../../lib/bats/process
 load peers
 
 # ------------------------------------------------------------------------------------------------------ one at a time

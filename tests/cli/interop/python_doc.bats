@@ -6,8 +6,8 @@
 # The libraries that Debian lacks are stand-ins from libraries/.  To check the page against the real ones, set REAL_PYTHON to
 # an interpreter that has redis, python-redis-lock, python-redilock, portalocker, django and django-redis, and run this file.
 # shellcheck disable=SC2154,SC2034,SC2016,SC2030,SC2031
-load ../cli/common
-load ../cli/examples
+load ../../lib/bats/common
+load ../../lib/bats/examples
 
 README=$HERE/docs/python.md # for readme_example
 
@@ -15,7 +15,7 @@ setup_file() {
 	common_setup_file
 	server_tcp
 	export NETFLOCK_URL=$SERVER_TCP PYTHONDONTWRITEBYTECODE=1
-	[ -n "${REAL_PYTHON:-}" ] || export PYTHONPATH=$HERE/tests/interop/libraries:$HERE/tests/interop
+	[ -n "${REAL_PYTHON:-}" ] || export PYTHONPATH=$HERE/tests/cli/interop/libraries:$HERE/tests/cli/interop
 }
 setup() {
 	common_setup

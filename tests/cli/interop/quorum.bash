@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034,SC2119,SC2120
-# Five servers that know nothing of each other:   load ../cli/common; load ../cli/several; load peers; load quorum
+# Five servers that know nothing of each other:   load ../../lib/bats/common; load ../../lib/bats/several; load peers; load quorum
 #
 #   $FIVE, $THREE          URLs for $NETFLOCK_URL, which is $FIVE
 #   on N COMMAND...        redis-cli on one of them, 1 to 5; token N: who has $lock there, or nothing

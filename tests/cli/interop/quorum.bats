@@ -3,12 +3,12 @@
 # suite: tier=full area=backends
 # --url several times: most of the servers decide, for netflock as for every program with Redlock.
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2153
-load ../cli/common
-load ../cli/examples
-load ../cli/fake
-load ../cli/proxy
-load ../cli/rights
-load ../cli/several
+load ../../lib/bats/common
+load ../../lib/bats/examples
+load ../../lib/bats/fake
+load ../../lib/bats/proxy
+load ../../lib/bats/rights
+load ../../lib/bats/several
 load peers
 load quorum
 
@@ -496,7 +496,7 @@ wait_for_probes() { wait_until called_at_least "$1" evalsha $(($(calls "$1" eval
 	assert_output_line "$lock: held"
 	assert_output_line " +$NODES_DIR/4/s: $(token 4) for .*"
 	assert_output_line " +$NODES_DIR/5/s: cannot connect .*"
-	run --separate-stderr sh -c '"$NETFLOCK" status --json "$0" | "$TESTS/tools/status_schema.py" 0.state 0.servers.1.token 0.servers.4.token' "$lock"
+	run --separate-stderr sh -c '"$NETFLOCK" status --json "$0" | "$TESTS/lib/tools/status_schema.py" 0.state 0.servers.1.token 0.servers.4.token' "$lock"
 	assert_equal "$output" "$(printf 'held\n%s\nnull' "$(token 1)")"
 	try reset "$lock"
 	assert_status 0
@@ -636,7 +636,7 @@ serves_slots_later() { age 1000 "$1" && on "$1" CLUSTER INFO | grep -q cluster_s
 # ------------------------------------------------------------------------------------------------------- node-redlock
 
 needs_redlock() { [ -d "$HERE/build/node" ] || fail "node-redlock is missing: 'sh bootstrap.sh suite' fetches it with npm"; }
-node_redlock() { command node "$TESTS/interop/redlock.js" "$@" 3>&- 4>&-; }
+node_redlock() { command node "$TESTS/cli/interop/redlock.js" "$@" 3>&- 4>&-; }
 
 @test "node-redlock and netflock keep each other out on three servers and on five, and each has the lock when the other gives it back" {
 	needs_redlock

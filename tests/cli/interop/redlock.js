@@ -2,7 +2,7 @@
 // Run a command under a lock of redlock, with its own settings, on the servers that $NETFLOCK_URL names.  It waits as long as it takes, or
 // with -n ends with 75 if somebody else has the lock.   usage: node redlock.js [-n] NAME COMMAND [ARG]...
 const { spawnSync } = require("child_process");
-const modules = "../../build/node/node_modules/";
+const modules = "../../../build/node/node_modules/";
 const Redis = require(modules + "ioredis");
 const Redlock = require(modules + "redlock");
 

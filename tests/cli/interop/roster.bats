@@ -5,8 +5,8 @@
 # The tests use only what the programs do and print, so they do not depend on how a roster is stored.
 # Each check_* function gets "old" and "new" in either order: the first writes the roster, and is active on host a.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016
-load ../cli/common
-load ../cli/crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 load released
 
 setup() {

@@ -3,8 +3,8 @@
 # suite: tier=ci area=schedule,releases
 # The last release shares the lock of a scheduled job, and leaves its claim alone.
 # shellcheck disable=SC2154,SC2030,SC2031
-load ../cli/common
-load ../cli/health
+load ../../lib/bats/common
+load ../../lib/bats/health
 load released
 
 setup() {

@@ -3,8 +3,8 @@
 # suite: tier=ci area=protocol,crontab,releases
 # What each release has stored opens whole.  stored/record says how it was written.
 # shellcheck disable=SC2154,SC2016,SC2086,SC2030,SC2031
-load ../cli/common
-load ../cli/crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 load released
 load stored/stored
 

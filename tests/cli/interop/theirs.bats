@@ -4,7 +4,7 @@
 # What the libraries' own tests ask of their locks, asked of netflock, as far as protocols.bats does not say it.  Behind "like:" is
 # the name of the test in python-redis-lock 4.0.1 (tests/test_redis_lock.py), redis-py 4.3.4 (tests/test_lock.py) or redilock 0.5.0.
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016
-load ../cli/common
+load ../../lib/bats/common
 load peers
 
 # --------------------------------------------------------------------------------------------------- python-redis-lock

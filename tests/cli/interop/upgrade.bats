@@ -4,7 +4,7 @@
 # The newest upgrade table in CHANGES.md, on jobs that the last release has run.  Its rows about Sentinels and DNS need
 # more machines, and are in faults/sentinel and faults/network.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031
-load ../cli/common
+load ../../lib/bats/common
 load released
 
 setup() {

@@ -3,8 +3,8 @@
 # suite: tier=full area=connection
 # A URL leads netflock and redis-py to the same server, database and user.
 # shellcheck disable=SC2154,SC2086
-load ../cli/common
-load ../cli/certificates
+load ../../lib/bats/common
+load ../../lib/bats/certificates
 
 PATH=/usr/bin:/bin:$PATH # the system's Python has redis-py
 

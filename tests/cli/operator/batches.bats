@@ -3,9 +3,9 @@
 # suite: tier=ci area=operator
 # The round trips of a call do not grow with its names. faults/batches.bats has the cluster.
 # shellcheck disable=SC2154,SC2030,SC2031
-load ../common
-load ../batches
-load ../fake
+load ../../lib/bats/common
+load ../../lib/bats/batches
+load ../../lib/bats/fake
 
 setup() {
 	common_setup

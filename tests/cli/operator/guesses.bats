@@ -3,8 +3,8 @@
 # suite: tier=full area=operator,options
 # Guessed subcommands, and patterns where a name is literal.  contract/guesses.bats has what holds for every backend.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
-load ../common
-load ../by_hand
+load ../../lib/bats/common
+load ../../lib/bats/by_hand
 
 # The program $lock prints "ran".  The long timeout keeps the check from giving up on a slow machine.
 setup() {

@@ -3,9 +3,9 @@
 # suite: tier=full area=operator
 # The summary of a job, status --all and status --max-age.  The tests move the server's clock instead of waiting.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
-load ../common
-load ../clock
-load ../health
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/health
 
 HOUR=3600000 DAY=86400000
 HEADER='NAME STATE LAST RESULT HOST RAN LAST SUCCESS LAST SKIP'

@@ -3,8 +3,8 @@
 # suite: tier=quick area=operator
 # netflock history: the last runs under a lock.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 # A column of the table, all rows, on one line.
 column() { awk -v n="$1" 'NR > 1 { print $n }' <<<"$output" | xargs; }

@@ -3,10 +3,10 @@
 # suite: tier=ci area=operator,backends
 # A stuck lock of a Python library is found by someone who does not know its protocol, or its exact name.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
-load ../common
-load ../by_hand
-load ../rights
-load ../suggested
+load ../../lib/bats/common
+load ../../lib/bats/by_hand
+load ../../lib/bats/rights
+load ../../lib/bats/suggested
 
 UUID=0cc175b9c0f1b6a831c399e269772661
 

@@ -3,10 +3,10 @@
 # suite: tier=full area=operator
 # status --prometheus, the alert rules in contrib/prometheus, and the recipe for the textfile collector.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../clock
-load ../examples
-load ../recipes
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/examples
+load ../../lib/bats/recipes
 
 promtool() {
 	[ -x "$HERE/build/promtool" ] || fail "promtool is missing: 'sh bootstrap.sh suite' fetches it" || return

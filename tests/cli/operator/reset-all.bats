@@ -5,20 +5,20 @@
 
 # Words for inner shells; what bats and common.bash set.
 # shellcheck disable=SC2016,SC2030,SC2031,SC2154,SC2314,SC2034
-load common
-load process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup
 	$R FLUSHALL >/dev/null
 }
 
-on_terminal() { env TERM=xterm python3 -S "$TESTS/tools/pty.py" "$@"; }
+on_terminal() { env TERM=xterm python3 -S "$TESTS/lib/tools/pty.py" "$@"; }
 # N locks of a host that is gone: put_locks N PREFIX
 put_locks() {
-	"$TESTS/tools/locks.py" --count "$1" "$2" id since 19800000 | $R --pipe >/dev/null
+	"$TESTS/lib/tools/locks.py" --count "$1" "$2" id since 19800000 | $R --pipe >/dev/null
 }
-lock_state() { netflock status --json "$1" | "$TESTS/tools/status_schema.py" 0.state; }
+lock_state() { netflock status --json "$1" | "$TESTS/lib/tools/status_schema.py" 0.state; }
 
 @test "without a terminal it needs --force" {
 	put_locks 2 job

@@ -5,9 +5,9 @@
 
 # Words for inner shells; what bats and common.bash set.
 # shellcheck disable=SC2016,SC2030,SC2031,SC2086,SC2153,SC2154,SC2314
-load common
-load process
-load proxy
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/proxy
 
 setup() {
 	common_setup
@@ -212,7 +212,7 @@ lease_ends_after() { [ "$(lease_end)" -gt "$1" ]; }
 @test "--token resets that holder only" {
 	local token
 	hold "$lock"
-	token=$(netflock status --json "$lock" | "$TESTS/tools/status_schema.py" 0.holders.0.token)
+	token=$(netflock status --json "$lock" | "$TESTS/lib/tools/status_schema.py" 0.holders.0.token)
 	try reset --token 0123 "$lock"
 	assert_status 1
 	assert_said_only not-held-by token=0123

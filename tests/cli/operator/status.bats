@@ -5,14 +5,14 @@
 
 # Words for inner shells; what bats and common.bash set.
 # shellcheck disable=SC1003,SC2016,SC2030,SC2031,SC2086,SC2154,SC2314
-load common
+load ../../lib/bats/common
 
 setup() {
 	common_setup
 	$R FLUSHALL >/dev/null
 }
 
-SCHEMA=$TESTS/tools/status_schema.py
+SCHEMA=$TESTS/lib/tools/status_schema.py
 
 # Everything that differs from run to run: pids, durations, fences, tokens, times, this host's name and user.
 mask() {
@@ -22,7 +22,7 @@ mask() {
 }
 # A record as netflock writes it, for whoever is not there: put_holder NAME TOKEN [FIELD VALUE]...
 put_holder() {
-	"$TESTS/tools/locks.py" "$@" | $R --pipe >/dev/null
+	"$TESTS/lib/tools/locks.py" "$@" | $R --pipe >/dev/null
 }
 longest_line() { python3 -Sc 'import sys; print(max(map(len, sys.stdin.read().split("\n"))))'; }
 
@@ -270,7 +270,7 @@ g❌h  held
 
 @test "10,000 locks and 100,000 keys of others: all found once, fast, in constant memory" {
 	$R EVAL "for i = 1, 100000 do redis.call('SET', 'other:' .. i, 'x') end" 0 >/dev/null
-	"$TESTS/tools/locks.py" --count 10000 job t1 | $R --pipe >/dev/null
+	"$TESTS/lib/tools/locks.py" --count 10000 job t1 | $R --pipe >/dev/null
 	local start most=$BATS_TEST_TMPDIR/most
 	try status --names
 	assert_equal "$(sort -u <<<"$output" | wc -l)" 10000
@@ -515,7 +515,7 @@ b"
 
 # ---------------------------------------------------------------------------------------------------- on a terminal
 
-on_terminal() { env TERM=xterm python3 -S "$TESTS/tools/pty.py" "$@"; }
+on_terminal() { env TERM=xterm python3 -S "$TESTS/lib/tools/pty.py" "$@"; }
 
 @test "colour only on a terminal, and not with NO_COLOR or TERM=dumb" {
 	put_holder a t1

@@ -3,9 +3,9 @@
 # suite: tier=ci area=operator
 # What status and history show only on a terminal: the number of failed jobs, and the columns that a narrow one keeps.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086,SC2119
-load ../common
-load ../crontab
-load ../by_hand
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../../lib/bats/by_hand
 
 # The long timeout keeps the lookup from giving up on a slow machine.
 plain_status() { by_hand status --io-timeout 1m "$@"; }

@@ -1,12 +1,12 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=operator,docs
-# What status, reset, acquire and a guessed subcommand suggest works as printed (tests/cli/advice.txt).
+# What status, reset, acquire and a guessed subcommand suggest works as printed (tests/cli/operator/advice.txt).
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # the helpers set variables; inner shells expand their words
-load ../common
-load ../by_hand
-load ../process
-load ../suggested
+load ../../lib/bats/common
+load ../../lib/bats/by_hand
+load ../../lib/bats/process
+load ../../lib/bats/suggested
 
 MONTHLY=(--schedule @monthly --grace 32d)
 

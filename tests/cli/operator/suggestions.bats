@@ -3,9 +3,9 @@
 # suite: tier=full area=operator
 # What a terminal is told about a name that leads to no lock.  unit/cmd/test_candidates.c has which names are related.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
-load ../common
-load ../by_hand
-load ../rights
+load ../../lib/bats/common
+load ../../lib/bats/by_hand
+load ../../lib/bats/rights
 
 setup() {
 	common_setup

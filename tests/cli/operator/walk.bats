@@ -3,8 +3,8 @@
 # suite: tier=ci area=operator,connection
 # How status copes with a server whose replies are malformed or lost.
 # shellcheck disable=SC2154
-load ../common
-load ../fake
+load ../../lib/bats/common
+load ../../lib/bats/fake
 
 teardown() {
 	fake_ends

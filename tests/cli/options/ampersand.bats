@@ -3,7 +3,7 @@
 # suite: tier=ci area=options,crontab
 # bash's "&>" in a command for /bin/sh.  unit/base/test_shell.c has which text counts as that operator.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup

@@ -3,8 +3,8 @@
 # suite: tier=ci area=options
 # cron mails every line, so a warning about a standing choice needs a reader who has asked for it.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 # assert_choice PATTERN NAME OPTION...
 assert_choice() {

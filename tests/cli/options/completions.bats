@@ -3,8 +3,8 @@
 # suite: tier=full area=options
 # The completions, tried in bash, zsh and fish; that they know every option is in words.bats.  Most are for "make check-all".
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
-load ../common
-load ../shells
+load ../../lib/bats/common
+load ../../lib/bats/shells
 
 setup() { common_setup && shells_setup && $R FLUSHALL; }
 

@@ -3,8 +3,8 @@
 # suite: tier=full area=options early
 # Completed names stay text.  The cases are in keystrokes.py, which types them into each shell and presses Enter.
 # shellcheck disable=SC2154,SC2016
-load ../common
-load ../shells
+load ../../lib/bats/common
+load ../../lib/bats/shells
 
 setup() {
 	common_setup

@@ -3,8 +3,8 @@
 # suite: tier=quick area=options
 # Configuration files: which are read, what counts more, what is refused.
 # shellcheck disable=SC2154,SC2034,SC2314,SC2016,SC2030,SC2031,SC2086
-load ../common
-load ../examples
+load ../../lib/bats/common
+load ../../lib/bats/examples
 
 setup_file() {
 	common_setup_file

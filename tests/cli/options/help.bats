@@ -3,9 +3,9 @@
 # suite: tier=quick area=options
 # What --help shows and leaves out; its examples run, and its exit statuses are the real ones.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
-load ../common
-load ../examples
-load ../by_hand
+load ../../lib/bats/common
+load ../../lib/bats/examples
+load ../../lib/bats/by_hand
 
 setup() { common_setup && examples_setup && $R FLUSHALL; }
 

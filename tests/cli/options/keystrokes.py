@@ -13,7 +13,7 @@ import runpy
 import subprocess
 import sys
 
-PTY = runpy.run_path(os.path.join(os.environ["TESTS"], "tools", "pty.py"))
+PTY = runpy.run_path(os.path.join(os.environ["TESTS"], "lib/tools/pty.py"))
 DOT = os.environ["DOT"]
 COMMANDS = {
     "bash": ["bash", "--noprofile", "--rcfile", f"{DOT}/bashrc", "-i"],

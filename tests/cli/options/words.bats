@@ -4,8 +4,8 @@
 # What exists is written in each place, and nothing else is: options, subcommands, defaults, exit statuses, variables,
 # JSON keys.  The truth is the program's own table (--dump-options), src/base/error/status.h, the source, and what status prints.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
-load ../common
-load ../shells
+load ../../lib/bats/common
+load ../../lib/bats/shells
 
 README=$HERE/README.md
 

@@ -3,9 +3,9 @@
 # suite: tier=full area=protocol,connection
 # The lines of ACL SETUSER in the manual: each gives all that its subcommand needs, and nothing that it does not.
 # shellcheck disable=SC2154,SC2034,SC2314,SC2016,SC2086
-load ../common
-load ../health
-load ../rights
+load ../../lib/bats/common
+load ../../lib/bats/health
+load ../../lib/bats/rights
 
 setup() {
 	common_setup

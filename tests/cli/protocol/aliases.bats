@@ -3,7 +3,7 @@
 # suite: tier=ci area=protocol
 # A name that is a path also stands for the resolved path.  unit/lock/test_aliases.c has duplicates and limits.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
-load ../common
+load ../../lib/bats/common
 
 # $lock leads through a link to $real.  The file does not exist.
 setup() {

@@ -3,9 +3,9 @@
 # suite: tier=ci area=protocol,connection
 # Keys that a cluster has in different slots.
 # shellcheck disable=SC2154
-load ../common
-load ../by_hand
-load ../fake
+load ../../lib/bats/common
+load ../../lib/bats/by_hand
+load ../../lib/bats/fake
 
 setup_file() {
 	# Without a port of its own, the cluster bus would always listen on 10000.
@@ -77,7 +77,7 @@ slots_served() { [ "$($R GET x)" = "" ]; }
 	local port
 	port=$(free_port)
 	# As a cluster whose nodes have no names to tell: the port alone is another one.
-	background python3 "$TESTS/tools/fakeredis.py" "127.0.0.1:$port" "evalsha => reply -MOVED 7365 :$port"
+	background python3 "$TESTS/lib/tools/fakeredis.py" "127.0.0.1:$port" "evalsha => reply -MOVED 7365 :$port"
 	wait_for_line "$OUT" :
 	try -u "redis://127.0.0.1:$port" --connect-timeout "$(stretch 500)ms" "$lock" true
 	kill "$PID"

@@ -3,7 +3,7 @@
 # suite: tier=quick area=protocol
 # Names of locks: anything but NUL, 512 bytes, each a lock of its own, none of anybody else's business.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034
-load ../common
+load ../../lib/bats/common
 
 long() { printf "%0$1d" 0 | tr 0 "${2:-x}"; }
 

@@ -3,7 +3,7 @@
 # suite: tier=quick area=protocol,schedule
 # --once-per: a run that began in that time and succeeded makes the next one needless.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
+load ../../lib/bats/common
 
 ran() { grep -sc "" "$BATS_TEST_TMPDIR/ran"; }
 job() { "$NETFLOCK" "$@" "$lock" -- sh -c 'echo >>"$0/ran"; exit "${STATUS:-0}"' "$BATS_TEST_TMPDIR" 3>&- 4>&-; }

@@ -3,7 +3,7 @@
 # suite: tier=ci area=protocol
 # Waiting for a lock: in order, each once, whoever dies meanwhile.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034,SC2086
-load ../common
+load ../../lib/bats/common
 
 # A waiter that appends its number to $LOG, in the background: its pid is in WAITER[N].  It stands in the queue when this returns.
 queue_up() {
@@ -381,7 +381,7 @@ hand_over() {
 		finish "$pid"
 		assert_status 0
 	done
-	run python3 "$TESTS/tools/overlap.py" "$BATS_TEST_TMPDIR/beats"
+	run python3 "$TESTS/lib/tools/overlap.py" "$BATS_TEST_TMPDIR/beats"
 	assert_status 0
 	assert_equal "$(cut -d' ' -f1 "$BATS_TEST_TMPDIR/beats" | sort -u | wc -l)" 10 "different holders"
 	assert_free

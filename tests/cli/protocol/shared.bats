@@ -3,7 +3,7 @@
 # suite: tier=ci area=protocol
 # Locks that several hold at a time (-s, --slots), and several locks at a time (--with).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2046,SC2086,SC2153
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup
@@ -17,7 +17,7 @@ setup() {
 status_of() { "$NETFLOCK" status "$1" 3>&- 4>&- | sed -n '1s/^[^:]*: //p'; }
 state_is() { [ "$(status_of "$1")" = "$2" ]; }
 # One value of status --json.
-json() { "$NETFLOCK" status --json "$1" 3>&- 4>&- | "$TESTS/tools/status_schema.py" "$2"; }
+json() { "$NETFLOCK" status --json "$1" 3>&- 4>&- | "$TESTS/lib/tools/status_schema.py" "$2"; }
 
 # A job in the background that beats for MS: job MS LIMIT NAME [OTHER]...  Its pid is $PID.
 job() {
@@ -29,7 +29,7 @@ job() {
 	background "$NETFLOCK" $OPTIONS "${options[@]}" "$name" -- "$TOOLS/beat" "$BEATS/$limit:$names" "$ms"
 }
 assert_limits_kept() {
-	run python3 "$TESTS/tools/limits.py" "$@" "$BEATS"
+	run python3 "$TESTS/lib/tools/limits.py" "$@" "$BEATS"
 	assert_status 0
 }
 

@@ -4,8 +4,8 @@
 # One short scenario per backend: acquire, wait, renew, inspect, hand over and release.
 # for each BACKEND: netflock redis-py python-redis-lock redilock portalocker quorum file
 # shellcheck disable=SC2154,SC2086  # the helpers set variables; $TERMS is a list of words
-load ../cli/common
-load ../cli/several
+load ../../lib/bats/common
+load ../../lib/bats/several
 load ../interop/quorum
 
 if [ "${BACKEND:=netflock}" = quorum ]; then

@@ -3,8 +3,8 @@
 # suite: tier=ci area=supervisor sanitized asan-only
 # One short scenario for the descriptor form.
 # shellcheck disable=SC2154  # the helpers set variables
-load ../cli/common
-load ../cli/descriptor
+load ../../lib/bats/common
+load ../../lib/bats/descriptor
 
 @test "a descriptor is locked, converted, unlocked and reset" {
 	local words

@@ -3,8 +3,8 @@
 # suite: tier=ci area=schedule,operator,releases
 # Other commands under the lock of a scheduled job neither end its alarm nor raise one.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # lists of options
-load ../common
-load ../crontab
+load ../../lib/bats/common
+load ../../lib/bats/crontab
 
 # What a monitor sees of the job, by name and in a listing.
 monitored() {

@@ -3,11 +3,11 @@
 # suite: tier=ci area=schedule
 # --pause and --resume, and the patterns that they share with reset --retire.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../clock
-load ../health
-load ../rights
-load ../schedule
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/health
+load ../../lib/bats/rights
+load ../../lib/bats/schedule
 
 setup_file() { clock_setup_file; }
 setup() { schedule_setup; }
@@ -55,7 +55,7 @@ names_printed() { cut -d: -f1 <<<"$output" | xargs; }
 		assert_output_matches "paused .*until 2026-03-04 12:00:.. UTC by $who \(database upgrade\)"
 	done
 	assert_equal "$(job '.state, .pause.by, .pause.reason, .pause.until[:16]' '*')" "free $who database upgrade 2026-03-04T12:00"
-	assert_equal "$(netflock status --json "$lock" | "$TESTS/tools/status_schema.py" 0.health)" paused
+	assert_equal "$(netflock status --json "$lock" | "$TESTS/lib/tools/status_schema.py" 0.health)" paused
 	fire "$NIGHTLY" -v
 	assert_said_only paused 'until=2026-03-04 12:00 UTC' "who=$who" 'why=database upgrade'
 	try status --prometheus

@@ -3,10 +3,10 @@
 # suite: tier=ci area=schedule
 # --rerun: a further attempt for the latest due time, at an operator's request.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../clock
-load ../health
-load ../schedule
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/health
+load ../../lib/bats/schedule
 
 setup_file() { clock_setup_file; }
 setup() { schedule_setup; }

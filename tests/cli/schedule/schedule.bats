@@ -3,11 +3,11 @@
 # suite: tier=ci area=schedule
 # --schedule: one start for each due time.  schedule_health.bats has the checks.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../clock
-load ../health
-load ../proxy
-load ../schedule
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/health
+load ../../lib/bats/proxy
+load ../../lib/bats/schedule
 
 setup_file() { clock_setup_file; }
 setup() { schedule_setup; }

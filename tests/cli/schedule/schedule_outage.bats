@@ -3,11 +3,11 @@
 # suite: tier=ci area=schedule
 # Scheduled calls wait for an unreachable server, and do not pile up.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../clock
-load ../health
-load ../proxy
-load ../schedule
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/health
+load ../../lib/bats/proxy
+load ../../lib/bats/schedule
 
 RARE='0 0 29 2 *'
 

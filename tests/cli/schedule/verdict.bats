@@ -3,10 +3,10 @@
 # suite: tier=full area=schedule,operator
 # Which run decides the health of a scheduled job, and that every output of status has the same verdict.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # lists of options
-load ../common
-load ../clock
-load ../health
-load ../schedule
+load ../../lib/bats/common
+load ../../lib/bats/clock
+load ../../lib/bats/health
+load ../../lib/bats/schedule
 
 setup_file() { clock_setup_file; }
 setup() { schedule_setup; }
@@ -21,7 +21,7 @@ assert_verdict() {
 	esac
 	try status "$lock"
 	assert_output_line "(  health   |$lock: )$1([ :].*)?"
-	assert_equal "$(netflock status --json "$lock" | "$TESTS/tools/status_schema.py" 0.health)" "$1" "the lock's JSON"
+	assert_equal "$(netflock status --json "$lock" | "$TESTS/lib/tools/status_schema.py" 0.health)" "$1" "the lock's JSON"
 	for operand in "$lock" --match="$lock"; do
 		assert_equal "$(job .health "$operand")" "$1" "JSON of $operand"
 		try status --all "$operand"

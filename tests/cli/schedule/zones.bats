@@ -3,9 +3,9 @@
 # suite: tier=ci area=schedule,operator,releases
 # A job runs once although its hosts use different time zones, and is broken while those give it different due times.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
-load ../common
-load ../crontab
-load ../../interop/released
+load ../../lib/bats/common
+load ../../lib/bats/crontab
+load ../interop/released
 
 BERLIN=Europe/Berlin
 SCHEDULE=$NIGHTLY

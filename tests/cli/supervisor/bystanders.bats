@@ -5,9 +5,9 @@
 # Which processes an interruption stops, spares or keeps the lock for, by how they were started.
 # faults/interruptions.py varies how the job is stopped.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
-load ../bystanders
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/bystanders
 
 # An interruption stops a process, or it runs on and keeps the lock, or it has left the job.  The second fate holds if the
 # job's shell has the lock's descriptor, which "idle" closes.

@@ -1,10 +1,10 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor
-# The warning about stopped clients of daemons.  Scripts stand in for them here, and tests/guest has the real ones.
+# The warning about stopped clients of daemons.  Scripts stand in for them here, and tests/systems/guest has the real ones.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

@@ -3,9 +3,9 @@
 # suite: tier=ci area=supervisor
 # Processes that lack the lock's descriptor: only one that has detached, and that "&" has started without it, is dismissed.
 # shellcheck disable=SC2034,SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
-load ../bystanders
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/bystanders
 
 # The link's descriptor is 3.  Unlike "idle", "keep" does not close it.
 start_ways() { # SHELL

@@ -3,7 +3,7 @@
 # suite: tier=ci area=supervisor,crontab
 # With netflock as process 1, jobs reach the container's log through /proc/1/fd, and netflock still dumps no core.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; a form is a list of words
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=quick area=supervisor
 # shellcheck shell=bash disable=SC2016,SC2154,SC2030,SC2031,SC2034,SC2086  # quotes for inner shells; bats' subshells are meant
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

@@ -3,9 +3,9 @@
 # suite: tier=ci area=supervisor
 # "netflock FD": the name of the lock, what is refused, and how calls on one file affect each other.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $TERMS is a list of words
-load ../common
-load ../process
-load ../descriptor
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/descriptor
 
 setup() {
 	common_setup

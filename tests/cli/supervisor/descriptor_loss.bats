@@ -4,9 +4,9 @@
 # "netflock FD": on a loss the holders of the descriptor and their descendants are stopped before the lock passes on, and no
 # others are.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $TERMS is a list of words
-load ../common
-load ../process
-load ../descriptor
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/descriptor
 
 setup_file() {
 	common_setup_file

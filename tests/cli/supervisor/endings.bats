@@ -3,8 +3,8 @@
 # suite: tier=full area=supervisor,operator
 # However a run ends, its exit status, report, history, summary, metrics and --once-per agree.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
-load ../common
-load ../health
+load ../../lib/bats/common
+load ../../lib/bats/health
 
 # STATUS|OUTCOME|OPTIONS|COMMAND; the outcome - means that netflock cannot write a report.
 ENDINGS='0|ended||./job true

@@ -3,8 +3,8 @@
 # suite: tier=ci area=supervisor
 # What passes between the caller, the front and the keeper: job control, resets, shutdowns and messages.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2034  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

@@ -1,11 +1,11 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=supervisor
-# A script's release while one of its steps runs.  contract/kept has the backends.
+# A script's release while one of its steps runs.  cli/contract/kept has the backends.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2034  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
-load ../bystanders
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/bystanders
 
 FORM=own # the job takes the lock itself
 ACQUIRE='token=$("$NETFLOCK" acquire $WAIT --pid $$ "$lock") || exit'

@@ -3,7 +3,7 @@
 # suite: tier=quick area=supervisor,protocol
 # What a holder keeps, says and leaves: --min-hold, nested use, fences, --on-lost, messages.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034,SC2086
-load ../common
+load ../../lib/bats/common
 
 fence() { netflock "$lock" -- sh -c 'echo $NETFLOCK_FENCE'; }
 
@@ -167,7 +167,7 @@ warned() { holder_said lost-unstopped; }
 
 @test "on a terminal the wait is announced without -v" {
 	hold "$lock"
-	TERM=xterm run python3 "$TESTS/tools/pty.py" "expect:waiting: held by .* for [0-9]+s" -- "$NETFLOCK" -w 7s "$lock" -- true
+	TERM=xterm run python3 "$TESTS/lib/tools/pty.py" "expect:waiting: held by .* for [0-9]+s" -- "$NETFLOCK" -w 7s "$lock" -- true
 	assert_status 75
 	release_holder
 }

@@ -3,7 +3,7 @@
 # shellcheck shell=bash disable=SC2154,SC2016,SC2030,SC2031
 # A command with an unusable interpreter must not acquire its lock, because other hosts would skip the job meanwhile.
 
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup

@@ -3,8 +3,8 @@
 # suite: tier=full area=supervisor
 # Which jobs count as interrupted, and which of their processes are stopped.  faults/interruptions.py checks for overlaps.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

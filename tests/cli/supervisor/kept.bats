@@ -1,11 +1,11 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor
-# A lock that is kept for a detached process.  cli/bystanders has which processes those are, and contract/kept the backends.
+# A lock that is kept for a detached process.  cli/supervisor/bystanders has which processes those are, and cli/contract/kept the backends.
 # shellcheck disable=SC2154,SC2016,SC2086,SC2030,SC2031,SC2034  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
-load ../syslog
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/syslog
 
 setup() {
 	common_setup
@@ -50,7 +50,7 @@ end_survivor() {
 		try reset-all --dry-run --match "$lock"
 		assert_output_line "$kept"
 		is_asleep "$SURVIVOR"
-		run python3 -S "$TESTS/tools/pty.py" "expect:to be reset: $lock\s+$kept\s+reset 1 lock.*y/N" 'send:y\n' -- \
+		run python3 -S "$TESTS/lib/tools/pty.py" "expect:to be reset: $lock\s+$kept\s+reset 1 lock.*y/N" 'send:y\n' -- \
 			"$NETFLOCK" reset-all --match "$lock"
 		assert_status 0
 		wait_until process_gone "$SURVIVOR"

@@ -3,11 +3,11 @@
 # suite: tier=ci area=supervisor,operator,releases
 # What monitoring and the system log show while a lock is kept after the end of its job.
 # shellcheck disable=SC2154,SC2016,SC2086,SC2030,SC2031,SC2034  # the helpers set variables; inner shells expand their words
-load ../common
-load ../health
-load ../process
-load ../syslog
-load ../../interop/released
+load ../../lib/bats/common
+load ../../lib/bats/health
+load ../../lib/bats/process
+load ../../lib/bats/syslog
+load ../interop/released
 
 setup() {
 	common_setup

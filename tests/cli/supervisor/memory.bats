@@ -3,8 +3,8 @@
 # suite: tier=ci area=supervisor
 # Each process of netflock runs out of heap, alone or with the others.  No work goes on when the lock passes on.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2046,SC2086
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

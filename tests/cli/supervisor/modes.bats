@@ -3,8 +3,8 @@
 # suite: tier=ci area=supervisor
 # The terminal's modes after a job.  The shell is dash, which never restores them itself.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

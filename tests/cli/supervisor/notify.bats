@@ -3,7 +3,7 @@
 # suite: tier=ci area=supervisor
 # What systemd(1) is told through NOTIFY_SOCKET.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2153
-load ../common
+load ../../lib/bats/common
 
 # A service manager at this address: each word that it gets is a line of $WORDS; $WORDS.sender has the pid of who said the last.
 manager_start() {

@@ -1,10 +1,10 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor
-# Scripts whose pidfd has no exit status, as before Linux 6.15.  tests/guest has a real kernel of that age.
+# Scripts whose pidfd has no exit status, as before Linux 6.15.  tests/systems/guest has a real kernel of that age.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

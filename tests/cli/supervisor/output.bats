@@ -3,8 +3,8 @@
 # suite: tier=ci area=supervisor,operator
 # --keep-output and history --output.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

@@ -3,8 +3,8 @@
 # suite: tier=ci area=supervisor
 # The terminal's keys reach the processes of a job that leave the process group.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

@@ -4,8 +4,8 @@
 # Without a feature of the kernel, netflock works, or says so before the job starts, unless it has -q.
 # doctor names the same gap.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

@@ -3,7 +3,7 @@
 # suite: tier=ci area=supervisor,options
 # What a call does before it asks for its lock, and what it reports if it gets no further.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # lists of options
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup

@@ -1,10 +1,10 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor
-# An entrypoint script that locks a descriptor as process 1 of a PID namespace.  tests/guest does this under Docker.
+# An entrypoint script that locks a descriptor as process 1 of a PID namespace.  tests/systems/guest does this under Docker.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

@@ -3,9 +3,9 @@
 # suite: tier=ci area=supervisor
 # Processes that detach or lose their parent at about the time of an interruption, and programs under other names.
 # shellcheck disable=SC2034,SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
-load ../bystanders
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/bystanders
 
 # flock -o is missing, because a signal to its group ends flock, which releases the lock beside the job's trap.
 TRAPPING_FORMS=(command file script descriptor link link-F)

@@ -3,8 +3,8 @@
 # suite: tier=quick area=supervisor
 # --report FILE: one object of JSON on how it went, whatever happens.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup
@@ -14,7 +14,7 @@ setup() {
 # report EXPRESSION: of the object r, as Python writes it.
 report() { python3 -Sc 'import json, sys; r = json.load(open(sys.argv[1])); print(eval(sys.argv[2]))' "$FILE" "$1"; }
 assert_report() { assert_equal "$(report "(r['outcome'], r['exit_status'], r['signal'])")" "$1" report; }
-# MESSAGE of tests/cli/messages.txt, which there has no name of a lock in front.
+# MESSAGE of tests/lib/bats/messages.txt, which there has no name of a lock in front.
 assert_message() { assert_matches "$lock: $(report "r['message']")" "^$(answer "$@")$"; }
 no_litter() { assert_equal "$(find "$BATS_TEST_TMPDIR" -name 'report.json.*')" "" "temporary files"; }
 KEYS='acquired began command due ended exit_status fallback fence held_ms holder host locked message name name_hex outcome pid ran_ms reason renewals signal started token user waited_ms'

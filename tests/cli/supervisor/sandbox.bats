@@ -3,8 +3,8 @@
 # suite: tier=quick area=supervisor,crontab
 # What must work although gVisor differs from Linux.  tests/systems/gvisor.sh runs this in gVisor; on Linux a shim emulates a part.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

@@ -3,9 +3,9 @@
 # suite: tier=full area=supervisor
 # No descriptor, no thread, no /proc, no stack, no processor: what is promised holds, or nothing is started.
 # shellcheck disable=SC2016,SC2154,SC2086  # quotes for inner shells, lists of options
-load ../common
-load ../process
-load ../realtime
+load ../../lib/bats/common
+load ../../lib/bats/process
+load ../../lib/bats/realtime
 
 setup() {
 	common_setup

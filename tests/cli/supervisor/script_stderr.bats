@@ -3,7 +3,7 @@
 # suite: tier=ci area=supervisor
 # A script that netflock stops from the background finds the reason on its stderr.
 # shellcheck disable=SC2154,SC2016
-load ../common
+load ../../lib/bats/common
 
 setup() {
 	common_setup

@@ -3,8 +3,8 @@
 # suite: tier=ci area=supervisor
 # acquire, renew, release, held: a lock for a script that runs already, with and without a keeper in the background.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup
@@ -143,7 +143,7 @@ open_files() {
 	terms 1200
 	printf '%s\n' 'trap "" HUP' 'token=$("$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock") || exit' 'echo "$token" >"$S.token"; echo ready' "$STAY" \
 		'"$NETFLOCK" held "$lock" "$token" 2>/dev/null; echo $? >"$S.status"' >"$S.sh"
-	background python3 "$TESTS/tools/pty.py" expect:ready hangup -- sh "$S.sh"
+	background python3 "$TESTS/lib/tools/pty.py" expect:ready hangup -- sh "$S.sh"
 	wait_for_line "$S.token" .
 	TOKEN=$(cat "$S.token")
 	for _ in 1 2 3 4; do wait_for_renewal; done # a lease and more

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=quick area=supervisor
 # shellcheck shell=bash disable=SC2016,SC2154,SC2086  # quotes for inner shells, lists of pids
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 # A command that writes down each signal that it gets, into $GOT, until $GO is there.
 setup() {

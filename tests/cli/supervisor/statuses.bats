@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=quick area=supervisor
 # shellcheck shell=bash disable=SC2016,SC2030,SC2031,SC2154,SC2028  # quotes for inner shells; bats' subshells are meant
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; }
 

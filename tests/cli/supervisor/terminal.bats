@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor
 # shellcheck shell=bash disable=SC2016,SC2030,SC2031,SC2034,SC2086,SC2154  # quotes for inner shells
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 # How a python parent sees netflock end.
 REPORT='import signal, subprocess, sys
@@ -11,7 +11,7 @@ p = subprocess.Popen(sys.argv[1:])
 print("status", p.wait(), flush=True)'
 
 # What bash starts in the background ignores Ctrl-C.
-background_pty() { background env --default-signal=INT,QUIT python3 -S "$TESTS/tools/pty.py" "$@"; }
+background_pty() { background env --default-signal=INT,QUIT python3 -S "$TESTS/lib/tools/pty.py" "$@"; }
 
 SHELLS=("bash --norc --noediting -i" "zsh -f +Z -o nopromptsp -i" "dash -i")
 PLAIN=(env "PS1=> " ENV= TERM=dumb)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=quick area=supervisor
 # shellcheck shell=bash disable=SC2016,SC2030,SC2031,SC2154,SC2002  # quotes for inner shells; bats' subshells are meant
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 # Run CMD by itself and below netflock, both after the words in $BEFORE: the same on stdout.
 same() {

@@ -3,8 +3,8 @@
 # suite: tier=ci area=supervisor
 # A stop signal reaches a job's traps once, and they run to their end.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2046  # the helpers set variables; inner shells expand their words
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup

@@ -3,8 +3,8 @@
 # suite: tier=full area=supervisor early
 # Who waits on a terminal sees whom for, in one line that is kept up to date; and a signal ends the wait at once.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2314
-load ../common
-load ../process
+load ../../lib/bats/common
+load ../../lib/bats/process
 
 setup() {
 	common_setup
@@ -49,7 +49,7 @@ drawn() { tr '\r' '\n' <<<"$output" | sed -n 's/^\x1b\[K\(netflock: waiting.*\)$
 	background "$NETFLOCK" "$lock" -- true
 	wait_for_waiters 1
 	local first=$PID
-	background python3 "$TESTS/tools/pty.py" "expect:waiting, 1 ahead: held" "expect:waiting: held" -- "$NETFLOCK" "$lock" -- true
+	background python3 "$TESTS/lib/tools/pty.py" "expect:waiting, 1 ahead: held" "expect:waiting: held" -- "$NETFLOCK" "$lock" -- true
 	wait_for_line "$OUT" '1 ahead'
 	local second=$PID
 	kill -TERM "$first"
@@ -62,7 +62,7 @@ drawn() { tr '\r' '\n' <<<"$output" | sed -n 's/^\x1b\[K\(netflock: waiting.*\)$
 
 @test "the line is gone before the command says anything" {
 	hold "$lock"
-	background python3 "$TESTS/tools/pty.py" 'expect:waiting: held' 'expect:ran' -- "$NETFLOCK" "$lock" -- echo ran
+	background python3 "$TESTS/lib/tools/pty.py" 'expect:waiting: held' 'expect:ran' -- "$NETFLOCK" "$lock" -- echo ran
 	wait_for_line "$OUT" 'waiting: held'
 	release_holder
 	finish
@@ -113,7 +113,7 @@ drawn() { tr '\r' '\n' <<<"$output" | sed -n 's/^\x1b\[K\(netflock: waiting.*\)$
 	release_holder
 }
 wait_on_terminal() {
-	background python3 "$TESTS/tools/pty.py" -- "$NETFLOCK" "$@" -w 7s "$lock" -- true
+	background python3 "$TESTS/lib/tools/pty.py" -- "$NETFLOCK" "$@" -w 7s "$lock" -- true
 	SCREENS+=("$OUT") WAITERS+=("$PID")
 }
 
@@ -136,7 +136,7 @@ wait_on_terminal() {
 
 @test "in the background of its shell nothing is drawn, and it appears with fg" {
 	hold "$lock"
-	PS1='> ' background env python3 "$TESTS/tools/pty.py" 'expect:[$#>] ' "send:$NETFLOCK $lock true & sleep 1.5; echo no''thing\n" \
+	PS1='> ' background env python3 "$TESTS/lib/tools/pty.py" 'expect:[$#>] ' "send:$NETFLOCK $lock true & sleep 1.5; echo no''thing\n" \
 		'expect:\nnothing' 'send:fg\n' "expect:waiting: held" -- bash --norc --noediting -i
 	wait_for_line "$OUT" 'waiting: held'
 	assert_equal "$(tr -d '\r' <"$OUT" | sed '/^nothing/q' | grep -c 'waiting: held')" 0
@@ -180,7 +180,7 @@ wait_on_terminal() {
 
 @test "Ctrl-C while it waits: the line is erased, the terminal is as it was, the others move up" {
 	hold "$lock"
-	background env --default-signal=INT,QUIT python3 "$TESTS/tools/pty.py" 'expect:[$#>] ' "send:stty -g\n" "send:$NETFLOCK $lock true\n" \
+	background env --default-signal=INT,QUIT python3 "$TESTS/lib/tools/pty.py" 'expect:[$#>] ' "send:stty -g\n" "send:$NETFLOCK $lock true\n" \
 		'expect:waiting: held' 'send:\x03' 'expect:[$#>] ' 'send:echo st""atus $?; stty -g\n' 'expect:status 130' 'send:exit 0\n' \
 		-- bash --norc --noediting -i
 	finish

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=connection name=drill plain-only long-only alone
+# suite: tier=full area=connection plain-only long-only alone
 # suite: long='--tap --rounds 1 --parallel 5 --patience 15'
 # It runs alone: with autogroups, the kernel gives each session an equal share, so the servers would starve in theirs,
 # and each outage would last several times as long as planned.  More than five rounds at once saturate two processors.
@@ -36,7 +36,7 @@ import tempfile
 import time
 
 sys.dont_write_bytecode = True
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 import report  # noqa: E402
 from clusters import ClusterDeath, ClusterFailover, Reshard, ReshardKeyByKey  # noqa: E402
 from failovers import Failover, SentinelDeath, SentinelFailover  # noqa: E402

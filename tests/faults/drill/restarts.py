@@ -67,7 +67,7 @@ class RollingRestart(Operation):
     """A quorum grants nothing until a majority has been up for one ttl.
 
     That embargo does not count as a stall.  The drill ends it by stepping the servers' clocks while no lock is held,
-    as tests/interop/quorum.bash does.
+    as tests/cli/interop/quorum.bash does.
     """
 
     name = "rolling-restart"

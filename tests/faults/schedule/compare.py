@@ -11,7 +11,7 @@ netflock follows cron, and croniter 1.3.5 does not in these cases, so only the m
   - croniter gives up on "0 0 29 2 *", and on "0 0 30 2 mon", which cron runs on the Mondays of February.
   - In "0 0 2,31 * *", croniter counts on to 31 February, and so passes over 2 March.
   - croniter has no rule for fixed-time jobs at a clock change, so it is asked only about zones without one.
-It also accepts much that cron refuses, such as "5/10" and "L", so unit/test_schedule lists what is invalid.
+It also accepts much that cron refuses, such as "5/10" and "L", so unit/base/test_schedule lists what is invalid.
 """
 
 import bisect
@@ -27,7 +27,7 @@ import time
 import croniter
 
 sys.dont_write_bytecode = True
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 import model  # noqa: E402
 from model import BOUNDS, DAY, HOUR, MINUTE, NAMES, Entry  # noqa: E402
 from runner.files import ROOT  # noqa: E402
@@ -173,7 +173,7 @@ def differences(cases):
 
 
 def main(scale=1, seed=1):
-    tap = Tap(timed=True, limit=8, hint=f"to repeat: tests/schedule/compare.py {scale} {seed}")
+    tap = Tap(timed=True, limit=8, hint=f"to repeat: tests/faults/schedule/compare.py {scale} {seed}")
 
     def check(name, cases):
         cases = list(cases)

@@ -16,7 +16,7 @@ import sys
 import time
 
 sys.dont_write_bytecode = True
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 import model  # noqa: E402
 from hosts import Host, Job, simulate  # noqa: E402
 from model import DAY, HOUR, MINUTE  # noqa: E402

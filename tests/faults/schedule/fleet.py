@@ -23,7 +23,7 @@ import time
 import traceback
 
 sys.dont_write_bytecode = True
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 import cron  # noqa: E402
 from hosts import CRONTAB, FILES, NETFLOCK, CronPass, Host, Loop, Simulation, wait_for  # noqa: E402
 from model import MINUTE, Entry, utc  # noqa: E402

@@ -11,7 +11,7 @@ import os
 import sys
 
 sys.dont_write_bytecode = True
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 from cron import Day  # noqa: E402
 from hosts import NETFLOCK  # noqa: E402
 from model import MINUTE  # noqa: E402

@@ -18,7 +18,7 @@ import sys
 import time
 
 sys.dont_write_bytecode = True
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 from hosts import CRONTAB, NETFLOCK, RELEASED  # noqa: E402
 from model import DAY, MINUTE  # noqa: E402
 from month import DEFAULT_SEED, Month, check_situations, spans  # noqa: E402

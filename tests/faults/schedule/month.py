@@ -28,7 +28,7 @@ import sys
 import time
 
 sys.dont_write_bytecode = True
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 from hosts import CRONTAB, FILES, NETFLOCK, Host, Loop, Passes, Simulation, wait_for  # noqa: E402
 from model import DAY, HOUR, MINUTE, Entry, clock_changes, due_times, main_loop, utc  # noqa: E402
 from oracle import GRACE, SITUATIONS, SKEW, Check, Metrics, Oracle, Run, overlaps  # noqa: E402

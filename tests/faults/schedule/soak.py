@@ -27,7 +27,7 @@ import tempfile
 import time
 
 sys.dont_write_bytecode = True
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 from fleet import crontab  # noqa: E402
 from hosts import BUILD, CRON_VARIABLES, CRONTAB, FILES, LOOP_NOTE, NETFLOCK, Host, System  # noqa: E402
 from model import MINUTE, Entry, utc  # noqa: E402

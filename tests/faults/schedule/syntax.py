@@ -24,7 +24,7 @@ import sys
 import zoneinfo
 
 sys.dont_write_bytecode = True
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 from compare import NICKNAMES, random_field  # noqa: E402
 from hosts import CRONTAB, Cron, CronPass, Host, Loop, Simulation, wait_for  # noqa: E402
 from model import MINUTE, utc  # noqa: E402
@@ -182,7 +182,7 @@ def run(case):
             machine.write("etc/separator", SEPARATOR)
         case.play(simulation)
         expected, seen = (collections.Counter(read_records(machine, simulation.events)) for machine in (cron, netflock))
-    # A loop also logs the lines of its jobs; cli/crontab_mail checks which.
+    # A loop also logs the lines of its jobs; cli/crontab/crontab_mail checks which.
     logs = case.as_cron and case.kind is Loop
     complaints = [event for event in simulation.complaints() if not (logs and str(event.value).startswith("shop/"))]
     return expected if case.as_cron else collections.Counter(set(expected)), seen, complaints

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034
-# Calls for many names, whose round trips are counted:   load ../common; load ../batches
+# Calls for many names, whose round trips are counted.
 
 # many_jobs COUNT: the crontab "shop", whose jobs are never due. They are $JOBS, in sorted order.
 many_jobs() {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash
-# Certificates for tests of TLS, in the directory $CERTS: NAME.pem with its key NAME.key.   load ../certificates
+# Certificates for tests of TLS, in the directory $CERTS: NAME.pem with its key NAME.key.
 
 # A CA, which can sign.
 certificates_ca() {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2034,SC2154,SC2119,SC2120,SC2015  # bats sets status, output, stderr; files call with options
-# What every bats file begins with:   load ../common   (tests/faults: load ../cli/common)
+# What every bats file begins with: load ../../lib/bats/common
 #
 # It gives the file a private server ($NETFLOCK_URL; "$R GET x" is redis-cli on it) and every test a lock name of its own
 # ($lock), and fails a test that leaves a process, a connection or a sanitizer's report behind.  A file that
@@ -19,7 +19,7 @@
 #   server_stop _cont _kill _restart [OPTION]... ; server_start [OPTION]... (in setup_file); server_tcp; server_set NAME VALUE...
 #   assert_status, assert_output, assert_stderr, ... : below
 #   assert_took MS MIN MAX    a time bound, the only failure that may be retried; for safety bounds: assert_between, stall_ms
-#   assert_said MESSAGE [WORD=VALUE]...    stderr has this line of tests/cli/messages.txt; assert_said_only: and no other;
+#   assert_said MESSAGE [WORD=VALUE]...    stderr has this line of tests/lib/bats/messages.txt; assert_said_only: and no other;
 #                             assert_answered: stdout has it (without the "netflock: " of a message);
 #                             holder_said, assert_holder_said, file_said FILE, assert_said_in FILE: of others
 # A background process must not hold bats' descriptors 3 and 4: hold, background and netflock see to that.
@@ -27,7 +27,7 @@
 bats_require_minimum_version 1.8.0 # tags
 
 # These helpers run for thousands of tests, so the common ones avoid subshells and external programs.
-pushd "${BASH_SOURCE[0]%/*}/../.." >/dev/null || return
+pushd "${BASH_SOURCE[0]%/*}/../../.." >/dev/null || return
 HERE=$PWD
 popd >/dev/null || return
 # LD_PRELOAD cannot name a path with a space, so such a tree is used through a link.
@@ -39,8 +39,8 @@ fi
 umask 022 # the modes of files that tests write must not depend on the caller
 # bats loads this file again for each test, which must keep what setup_file has exported.
 if [ "${ENVIRONMENT_OF_RUN:-}" != "$BATS_RUN_TMPDIR" ]; then
-	# shellcheck source=tests/runner/environment.sh
-	. "$HERE/tests/runner/environment.sh"
+	# shellcheck source=tests/lib/runner/environment.sh
+	. "$HERE/tests/lib/runner/environment.sh"
 	export ENVIRONMENT_OF_RUN=$BATS_RUN_TMPDIR
 fi
 export NETFLOCK=${NETFLOCK:-$HERE/build/netflock}
@@ -49,13 +49,13 @@ export TESTS=$HERE/tests
 REDIS_CLI=$TOOLS/query # starts faster
 # The processes of a test inherit this as a resource limit (tools/marked.c).  A pid would not be unique across PID namespaces.
 PROCESS_MARK=$(((1 << 32) + SRANDOM))
-WITH_HOSTNAME=$TESTS/tools/with-hostname.sh
+WITH_HOSTNAME=$TESTS/lib/tools/with-hostname.sh
 MAN=$HERE/man # the pages of the manual
 PATIENCE=${PATIENCE:-30} # seconds on an idle machine; spent only when something fails
-# shellcheck source=tests/cli/privileges.bash
-. "$TESTS/cli/privileges.bash"
-# shellcheck source=tests/cli/kernel.bash
-. "$TESTS/cli/kernel.bash"
+# shellcheck source=tests/lib/bats/privileges.bash
+. "$TESTS/lib/bats/privileges.bash"
+# shellcheck source=tests/lib/bats/kernel.bash
+. "$TESTS/lib/bats/kernel.bash"
 
 # ---------------------------------------------------------------------------------------------------- files and tests
 
@@ -184,7 +184,7 @@ server_start() {
 	SERVER_DIR=$(mktemp -d "${TMPDIR:-/tmp}/s.XXXXXX")
 	export SERVER_DIR NETFLOCK_URL="unix://$SERVER_DIR/s" R="$REDIS_CLI -s $SERVER_DIR/s"
 	# shellcheck disable=SC2086  # words that run it elsewhere: tests/faults/network.bats
-	setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/tools/server.sh" "$SERVER_DIR" "$@" 3>&- 4>&- &
+	setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/lib/tools/server.sh" "$SERVER_DIR" "$@" 3>&- 4>&- &
 	SUPERVISOR=$!
 	wait_until test -S "$SERVER_DIR/s" || : # server_wait reports the failure
 	server_wait
@@ -427,11 +427,11 @@ wait_until() {
 		waited=$(((${EPOCHREALTIME/./} - began) / 1000))
 	done
 }
-# Sleep for MS, fewer than 1000, without a process: nobody ever writes there.
+# Sleep for MS without a process: nobody ever writes there.
 pause() {
 	local seconds
 	[ -p "$BATS_FILE_TMPDIR/never" ] || mkfifo "$BATS_FILE_TMPDIR/never"
-	printf -v seconds 0.%03d "$1"
+	printf -v seconds %d.%03d $(($1 / 1000)) $(($1 % 1000))
 	read -rt "$seconds" <>"$BATS_FILE_TMPDIR/never" || :
 }
 wait_for_line() { wait_until file_matches "$1" "$2"; }
@@ -555,12 +555,12 @@ text_has_line() {
 	[ "$result" = 2 ] || return "$result"
 	grep -qxE -e "$2" <<<"$1"
 }
-# MESSAGE of tests/cli/messages.txt as an extended regex for the whole line.  {WORD} is what WORD=VALUE says, a piece that stands there
+# MESSAGE of tests/lib/bats/messages.txt as an extended regex for the whole line.  {WORD} is what WORD=VALUE says, a piece that stands there
 # itself with WORD=@MESSAGE, or WORD~REGEX; {lock} is $lock; what is not said is anything.
 sentence() { compile_sentence "$@" && printf '%s\n' "$SENTENCE_REGEX"; }
 # The same into $SENTENCE_REGEX.  The last result is cached, because a poll asks for it many times.
 compile_sentence() {
-	local arguments=(-v begins="${BEGINS-netflock: }" -f "$TESTS/tools/sentence.awk" "$TESTS/cli/messages.txt" "$@" "lock=${lock-}")
+	local arguments=(-v begins="${BEGINS-netflock: }" -f "$TESTS/lib/tools/sentence.awk" "$TESTS/lib/bats/messages.txt" "$@" "lock=${lock-}")
 	[ "${SENTENCE_KEY-}" != "${arguments[*]@Q}" ] || return 0
 	SENTENCE_KEY=
 	SENTENCE_REGEX=$(LC_ALL=C exec awk "${arguments[@]}") && SENTENCE_KEY=${arguments[*]@Q}

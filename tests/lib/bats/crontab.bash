@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2016,SC2034
-# The crontab "shop", under the clocks of schedule.bash:   load ../common; load ../crontab
-load "$TESTS/cli/clock"
-load "$TESTS/cli/health"
-load "$TESTS/cli/schedule"
+# The crontab "shop", under the clocks of schedule.bash.
+load "$TESTS/lib/bats/clock"
+load "$TESTS/lib/bats/health"
+load "$TESTS/lib/bats/schedule"
 
 setup_file() { clock_setup_file; }
 setup() { crontab_setup; }

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2034,SC2154,SC2016,SC2119,SC2120  # bats sets status and stderr; the inner shell expands its words
-# What the tests of the descriptor form share:   load ../common; load ../descriptor
+# What the tests of the descriptor form share.
 #
 # netflock stops the holders of a descriptor, so the shell of a test never has one. It sends commands to other shells.
 #

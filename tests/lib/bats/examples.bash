@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2016
-# Examples out of the documents, and a place to run them in:   load ../common; load ../examples
+# Examples out of the documents, and a place to run them in.
 #
 #   manual_example NAME    the display after the comment  .\" example: NAME  on any page of the manual, as it is shown
 #   readme_example NAME    the block after  <!-- example: NAME -->  in README.md

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034
-# A server that answers by the rules of tests/tools/fakeredis.py, and else as the file's own:   load ../common; load ../fake
+# A server that answers by the rules of tests/lib/tools/fakeredis.py, and else as the file's own.
 
 # fake RULE...: $FAKE is its URL; the one before it ends.  fake_ends, at the latest in teardown.
 fake() {
@@ -8,7 +8,7 @@ fake() {
 	fake_ends
 	FAKE=unix://$socket
 	rm -f "$socket"
-	background /usr/bin/env python3 "$TESTS/tools/fakeredis.py" "$socket" --forward "$SERVER_DIR/s" "$@"
+	background /usr/bin/env python3 "$TESTS/lib/tools/fakeredis.py" "$socket" --forward "$SERVER_DIR/s" "$@"
 	FAKE_PID=$PID
 	wait_until test -S "$socket"
 }

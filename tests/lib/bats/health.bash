@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154
-# What "status --all" knows of a job:   load ../common; load ../health
+# What "status --all" knows of a job.
 
 summary_key() { echo "netflock:{${1:-$lock}}:freed:#summary"; }
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154  # common.bash sets the variables
-# Everything that a server receives:   load ../common; load ../monitor
+# Everything that a server receives.
 
 SECRET=S3CR3T
 

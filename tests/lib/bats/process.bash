@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034
-# What the tests of processes and signals share:   load ../common; load ../process
+# What the tests of processes and signals share.
 
 # The processes below a netflock in the background ($PID, or the one given).
 keeper_of() {
@@ -86,7 +86,7 @@ beats() { [ -s "$1" ]; }
 
 # Run a python program given on stdin; what it starts must not hold bats' descriptors.
 script() { python3 /dev/fd/9 "$@" 9<&0 </dev/null 3>&- 4>&-; }
-pty() { run --separate-stderr python3 -S "$TESTS/tools/pty.py" "$@" 3>&- 4>&-; }
+pty() { run --separate-stderr python3 -S "$TESTS/lib/tools/pty.py" "$@" 3>&- 4>&-; }
 
 # ${SLOW[@]} before netflock: it says "ready" on stderr at CALL, makes $SLOW_REACHED, and waits until $SLOW_GO is there.  By default
 # that is just before the keeper starts the command.

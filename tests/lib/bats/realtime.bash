@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154  # common.bash sets PID
-# Real-time scheduling, with or without the right to it:   load ../common; load ../process; load ../realtime
+# Real-time scheduling, with or without the right to it.
 #
 # $SCHEDULER is "kernel" or "emulated".  In the emulation, strace answers the scheduling calls in place of the kernel, and
 # the priority of each process follows from its log.

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2016,SC2034
 # For the tests of docs/recipes.md, its files in contrib, and docs/cron.md:
-#   load ../common; load ../clock; load ../examples; load ../recipes
 #
 #   block NAME           the example NAME of $PAGE, with this test's server and stubs
 #   block NAME N         only its Nth command

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154  # common.bash sets $HERE
-# The ACL lines of docs/security.md:   load ../common; load ../rights
+# The ACL lines of docs/security.md.
 
 # The line for USER as it stands in the manual, a word of a shell in each line; without the words "redis-cli".
 rule() {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2016,SC2034
-# Scheduled jobs, with one clock for the server and one for the callers:   load ../common; load ../clock; load ../health; load ../schedule
+# Scheduled jobs, with one clock for the server and one for the callers.
 
 NIGHTLY='15 3 * * *'
 

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034
-# Another server than the file's own, for one test:   load ../common; load ../second
+# Another server than the file's own, for one test.
 
 # second_server [OPTION]...: $S is its URL, $RS redis-cli on it, $SECOND its pid; second_end, at the latest in teardown.
 second_server() {
 	local dir=$BATS_TEST_TMPDIR/second
 	mkdir "$dir"
 	# shellcheck disable=SC2086  # words that run it elsewhere: tests/faults/network.bats
-	background ${SERVER_IN:-} "$TESTS/tools/server.sh" "$dir" "$@"
+	background ${SERVER_IN:-} "$TESTS/lib/tools/server.sh" "$dir" "$@"
 	SUPERVISOR2=$PID
 	S=unix://$dir/s RS="$REDIS_CLI -s $dir/s"
 	wait_until second_answers

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034
-# Several servers, each with a name:   load ../common; load ../several
+# Several servers, each with a name.
 #
 #   node NAME [OPTION]...     start one, on TCP, too: "address NAME"; "on NAME COMMAND..." is redis-cli there
 #   sentinel NAME MASTER [LINE]...     start a Sentinel that watches the node MASTER, which it calls "db"
@@ -36,7 +36,7 @@ node() {
 	node_begin "$name"
 	# A test that ends must not take them with it, if they are the file's.
 	# shellcheck disable=SC2086  # a list of words
-	exec_unmarked setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/tools/server.sh" "$NODES_DIR/$name" --bind "$(host "$name")" \
+	exec_unmarked setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/lib/tools/server.sh" "$NODES_DIR/$name" --bind "$(host "$name")" \
 		--port "$(port "$name")" --protected-mode no "$@" 3>&- 4>&- &
 	NODES+=" $!"
 	wait_until node_answers "$name"
@@ -77,7 +77,7 @@ sentinel() {
 		"sentinel monitor db $(host "$watched") $(port "$watched") 2" "sentinel down-after-milliseconds db $silence" \
 		"sentinel failover-timeout db $((2 * silence + 3000))" "$@" >"$dir/conf"
 	# shellcheck disable=SC2086  # a list of words
-	exec_unmarked setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/tools/redis-server.sh" "$dir/conf" --sentinel 3>&- 4>&- &
+	exec_unmarked setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/lib/tools/redis-server.sh" "$dir/conf" --sentinel 3>&- 4>&- &
 	NODES+=" $!"
 	echo $! >"$dir/pid"
 	wait_until node_answers "$name"

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2016,SC2153
-# The completions in the real shells, at a terminal (fish: by "complete -C"):   load ../common; load ../shells
+# The completions in the real shells, at a terminal (fish: by "complete -C").
 #
 #   complete_all SHELL TEXT...   the same for many in one session; "offered N" sets $output and $line for the Nth
 #   offers TEXT WORD...; completes TEXT LINE; in_every_shell   fails if a shell offers other words than these, or (bash, zsh) makes
@@ -89,7 +89,7 @@ at_terminal() {
 	local text steps=()
 	for text in "${TEXTS[@]}"; do steps+=("send:$text\\t\\x14" expect:DONE 'send:\x15'); done
 	PATH=$DOT/bin:$PATH TERM=dumb ZDOTDIR=$DOT HOME=$DOT HISTFILE='' INPUTRC=/dev/null \
-		python3 -S "$TESTS/tools/pty.py" --size 200x200 'expect:READY> ' "${steps[@]}" 'send:exit\n' -- "$@" 3>&- 4>&-
+		python3 -S "$TESTS/lib/tools/pty.py" --size 200x200 'expect:READY> ' "${steps[@]}" 'send:exit\n' -- "$@" 3>&- 4>&-
 }
 in_fish() {
 	PATH=$DOT/bin:$PATH HOME=$DOT fish --no-config -c '

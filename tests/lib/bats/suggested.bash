@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034  # bats sets status, output and stderr
-# Follow the advice of a message, as printed:   load ../common; load ../suggested
+# Follow the advice of a message, as printed.
 
 # suggested REGEX [TEXT]: $ADVICE is what the first group matches in TEXT, or in $stderr.
 suggested() {

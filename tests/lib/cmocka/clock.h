@@ -3,8 +3,8 @@
  * Clocks that only the test moves.  A program that includes this has no others,
  * and a forked child has a copy of its own.
  */
-#ifndef SUPPORT_CLOCK_H
-#define SUPPORT_CLOCK_H
+#ifndef TESTS_CLOCK_H
+#define TESTS_CLOCK_H
 
 #include <stdint.h>
 #include <time.h>

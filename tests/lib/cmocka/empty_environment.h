@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 /* cmocka reads its format, which tests/run sets to TAP, for each result. */
 static inline void

@@ -15,7 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 static char scratch_path[PATH_MAX]; /* canonical */
 

@@ -12,8 +12,8 @@
  * The tests run in the order of their lines.  RUN_TESTS() defines main(), and
  * takes any members of struct test_hooks.
  */
-#ifndef SUPPORT_TEST_H
-#define SUPPORT_TEST_H
+#ifndef TESTS_TEST_H
+#define TESTS_TEST_H
 
 #include <setjmp.h>
 #include <stdarg.h>

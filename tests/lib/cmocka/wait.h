@@ -7,16 +7,16 @@
  *
  * The program that includes this defines wait_check().
  */
-#ifndef SUPPORT_WAIT_H
-#define SUPPORT_WAIT_H
+#ifndef TESTS_WAIT_H
+#define TESTS_WAIT_H
 
 #include <poll.h>
 #include <signal.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "support/clock.h"
-#include "support/test.h"
+#include "cmocka/clock.h"
+#include "cmocka/test.h"
 
 struct wait {
 	struct pollfd *fds;

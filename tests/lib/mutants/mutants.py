@@ -7,11 +7,11 @@ usage: make mutants [T='part of a name'...]
        mutants.py --misplaced    only names what has lost its place in the source, or its test
 
 A mutant is one small change to one function of src; its file is compiled anew, the rest is the program as it was built.
-The tests named with it must pass with the program as it is and fail with the mutant; a wound whose place is not found any
+The tests named with it must pass with the program as it is and fail with the mutant at the first try; a wound whose place is not found any
 more fails, too.  The wounds to the scripts are in tests/protocols/variants.py.
 The second walk of the tree (design.md: two empty walks) has no mutant: what it would leave behind fills the process table.
 
-environment: COMPILE, LINK, LIBS, UNIT_FLAGS as the Makefile has them; NETFLOCK_BUILD: where obj/ is.
+environment: COMPILE, LINK, LINK_UNIT, LIBS as the Makefile has them; NETFLOCK_BUILD: where obj/ is.
 """
 
 import argparse
@@ -36,11 +36,10 @@ from environment import reset_environment, search_path  # noqa: E402
 from table import AND, MUTANTS  # noqa: E402
 from tap import Tap, is_excused, total  # noqa: E402
 
-ROOT = os.path.join(HERE, "..", "..")
+ROOT = os.path.join(HERE, "..", "..", "..")
 BUILD = os.environ.get("NETFLOCK_BUILD", os.path.join(ROOT, "build"))
 LIMIT = 120  # seconds for a test of the program as it is, on an idle machine
 HANG = 10  # a mutant hangs if its test takes twice as long as without it, and so many seconds more
-RETRIES = 3  # for a survivor: some mutants show only in a race
 CHAOS = "--seed 7 --seconds 20 --only"
 KILLED, SURVIVED, UNTESTED = "killed by", "SURVIVED", "UNTESTED"
 
@@ -95,14 +94,6 @@ def command(words, cwd=ROOT):
         raise Failure(said[-2000:])
 
 
-def source_of(name):
-    """The path of the test file GROUP/FILE, which may be in a folder of that group."""
-    group, _, file = name.partition("/")
-    for path in glob.glob(f"tests/{group}/**/{file}", root_dir=ROOT, recursive=True):
-        return path
-    raise Failure(f"there is no test file {name}")
-
-
 class Program:
     """The netflock of one mutant, or the one that was built (no FILE)."""
 
@@ -125,12 +116,13 @@ class Program:
         self.netflock = os.path.join(directory, "netflock")
         command([*shlex.split(os.environ["LINK"]), "-o", self.netflock, *self.objects.values(), *shlex.split(os.environ["LIBS"])])
 
-    def unit(self, name):
+    def unit(self, test):
         """Linked with an archive, as in the Makefile, so that the test's stand-ins take precedence."""
+        name = os.path.basename(test)
         out = os.path.join(self.directory, name)
         command(["ar", "qcs", f"{out}.a", *(path for entry, path in self.objects.items() if entry != "main.o")])
-        command([*shlex.split(os.environ["COMPILE"]), "-w", *shlex.split(os.environ["UNIT_FLAGS"]), "-o", out,
-                 source_of(f"unit/{name}.c"), f"{out}.a", *shlex.split(os.environ["LIBS"]), "-lcmocka"])
+        command([*shlex.split(os.environ["LINK_UNIT"]), "-o", out,
+                 f"{BUILD}/unit/{name}.o", f"{out}.a", *shlex.split(os.environ["LIBS"]), "-lcmocka"])
         return out
 
 
@@ -196,7 +188,7 @@ def passes(test, program, directory, limit):
     """(whether TEST passes with PROGRAM, what it says of its failure)"""
     kind, _, name = test.partition(": ")
     if test.startswith("unit/"):
-        status, text = run([program.unit(test[5:])], program, directory, limit)
+        status, text = run([program.unit(test)], program, directory, limit)
         lines = [line for line in text.splitlines() if "FAILED" in line or line.startswith("not ok")]
     elif kind.startswith("chaos "):
         _, text = run(["python3", "tests/faults/chaos.py", *f"{CHAOS} {kind[6:]}".split()], program, directory, limit)
@@ -221,12 +213,11 @@ def wounds(mutant):
 
 
 def bats(kind):
-    """(file, protocol) of "cli/reset", "interop/protocols/redis-py" or "contract/loss/quorum"."""
-    if kind.startswith("contract/"):
-        file, _, backend = kind.rpartition("/")
-        return source_of(f"{file}.bats"), backend
-    file, _, protocol = kind.partition("/protocols/")
-    return source_of(f"{file}{'/protocols' if protocol else ''}.bats"), protocol
+    """(file, word) of "cli/operator/reset", or of a file with the word of its "for each", as "cli/contract/loss/quorum"."""
+    if os.path.exists(os.path.join(ROOT, f"tests/{kind}.bats")):
+        return f"tests/{kind}.bats", ""
+    file, _, word = kind.rpartition("/")
+    return f"tests/{file}.bats", word
 
 
 def misplaced(mutants):
@@ -246,16 +237,17 @@ def misplaced(mutants):
 
 
 def job_of(test):
-    """The job of tests/run that has TEST, without the word of a "for each"."""
+    """The job of tests/run that has TEST."""
     kind = test.partition(": ")[0]
     if kind.startswith("chaos "):
         return "faults/chaos"
-    return "contract" if kind.startswith("contract/") else "/".join(kind.split("/")[:2])
+    return re.sub(r"^cli/contract/\w+", "cli/contract", kind)
 
 
 def of_areas(mutants, areas):
     listing = [os.path.join(ROOT, "tests/run"), "--list", "--all", *(f"--area={area}" for area in areas)]
-    jobs = set(map(job_of, subprocess.run(listing, check=True, stdout=subprocess.PIPE, text=True).stdout.split()))
+    jobs = subprocess.run(listing, check=True, stdout=subprocess.PIPE, text=True).stdout.split()
+    jobs += map(os.path.dirname, list(jobs))  # a mutant need not name the word of a "for each"
     return [(*m[:5], tests) for m in mutants if (tests := [test for test in m[5] if job_of(test) in jobs])]
 
 
@@ -304,7 +296,7 @@ class Campaign:
     def run(self, mutants):
         pairs = [(m, test) for m in mutants for test in m[5]]
         pairs.sort(key=lambda pair: not pair[1].startswith("chaos "))  # the longest first
-        tests, survivors = list(dict.fromkeys(test for _, test in pairs)), []
+        tests = list(dict.fromkeys(test for _, test in pairs))
         # Mostly they wait: two for each processor.
         with concurrent.futures.ThreadPoolExecutor(2 * max(2, len(os.sched_getaffinity(0)))) as pool:
             self.baselines = {test: pool.submit(self.baseline, test) for test in tests}
@@ -313,19 +305,7 @@ class Campaign:
                 trouble = self.baselines[test].result()
                 self.tap.check(trouble is None, f"the program as it is passes {test}{self.skips.get(test, '')}", trouble)
             for pair, result in zip(pairs, results):
-                if result[0] == SURVIVED:
-                    survivors.append(pair)
-                else:
-                    self.report(*pair, *result)
-        # A busy machine may hide a mutant, and so may the time bounds that are stretched for it: again, without either.
-        for name in ("NETFLOCK_TIME_FACTOR", "NETFLOCK_TIME_FACTOR_FILE"):
-            os.environ.pop(name, None)
-        for pair in survivors:
-            for _ in range(RETRIES):
-                result = self.attempt(*pair)
-                if result[0] != SURVIVED:
-                    break
-            self.report(*pair, *result)
+                self.report(*pair, *result)
 
 
 def main():

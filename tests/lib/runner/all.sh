@@ -3,8 +3,8 @@
 # The third tier of docs/internals/testing.md: everything, or all of some areas, with a fresh seed.
 # usage: all.sh [AREA]...     (make check-all; environment: MAKE; TEST_SEED repeats a run)
 set -u
-cd "$(dirname "$0")/../.." || exit
-. tests/tools/stages.sh
+cd "$(dirname "$0")/../../.." || exit
+. tests/lib/tools/stages.sh
 : "${MAKE:=make}" "${TEST_SEED:=$(shuf -i 2-999999999 -n 1)}"
 export TEST_SEED
 areas=

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Finds the test files.  Each is one entry of the suite, or one for each word of its "for each"."""
 
-import collections
 import dataclasses
 import re
 import runpy
@@ -9,7 +8,7 @@ from pathlib import Path
 
 from . import header
 
-ROOT = Path(__file__).absolute().parents[2]
+ROOT = Path(__file__).absolute().parents[3]
 TESTS = ROOT / "tests"
 # The bats files of these folders are started by the script "run" beside them.
 OWN_RUNNER = ("contract", "guest")
@@ -40,23 +39,17 @@ def is_test(path, text):
 def read_mutant_titles():
     """Return {name of a job or a file: parts of titles}."""
     titles = {}
-    for test in sorted({test for mutant in runpy.run_path(str(TESTS / "mutants/table.py"))["MUTANTS"]
+    for test in sorted({test for mutant in runpy.run_path(str(TESTS / "lib/mutants/table.py"))["MUTANTS"]
                         for test in mutant[-1]}):
         name, _, title = test.partition(": ")
         titles.setdefault(name, []).append(title)
     return titles
 
 
-def name_of(path):
-    """The folders within a group are no part of a job's name."""
-    group = path.relative_to(TESTS).parent.parts[:1]
-    return "/".join([*group, path.stem.removeprefix("fuzz_")])
-
-
 def entries_of(path, text, titles):
     head = header.parse(text)
-    name = head.name or name_of(path)
-    if name == "contract":
+    name = str(path.relative_to(TESTS).with_suffix("")).removesuffix("/run")
+    if name == "cli/contract":
         table = path.with_name("backends.txt").read_text(encoding="utf-8")
         head.variable, head.words = "BACKEND", re.findall(r"^[a-z][a-z-]*", table, re.MULTILINE)
     whole = Entry(name, path, text, head, head.tier, env={}, mutant_titles=titles.get(name, []))
@@ -71,17 +64,14 @@ def entries_of(path, text, titles):
 
 
 def find_entries():
-    """Return the entries, and a message for each file whose header is missing or wrong, or whose name is taken."""
+    """Return the entries, and a message for each file whose header is missing or wrong."""
     entries, errors, titles = [], [], read_mutant_titles()
-    for path in sorted({*TESTS.glob("*"), *TESTS.glob("*/*"), *TESTS.glob("cli/*/*"), *TESTS.glob("unit/**/*")}):
-        if not path.is_file() or path.suffix not in (".bats", ".c", ".py", ".sh", ""):
+    for path in sorted(TESTS.rglob("*")):
+        if not path.is_file() or not (path.suffix in (".bats", ".c", ".py", ".sh") or path.name == "run"):
             continue
         text = path.read_text(encoding="utf-8", errors="replace")
         try:
             entries += entries_of(path, text, titles) if is_test(path, text) else []
         except ValueError as error:
-            errors.append(f"{path.relative_to(ROOT)}: {error}; see tests/runner/header.py")
-    counts = collections.Counter(entry.name for entry in entries)
-    errors += [f"{entry.path.relative_to(ROOT)}: another job is also named {entry.name}"
-               for entry in entries if counts[entry.name] > 1]
+            errors.append(f"{path.relative_to(ROOT)}: {error}; see tests/lib/runner/header.py")
     return entries, errors

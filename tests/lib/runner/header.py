@@ -9,7 +9,6 @@
     short='WORDS'     the arguments of a program, in which $SEED is the seed; a repeated key appends
     long='WORDS'      its arguments in the tier full
     limit=SECONDS     its time limit on an idle machine (default: 300)
-    name=NAME         the name of its job, if that is not GROUP/FILE without the extension
 
     sanitized         CI also runs it under ASan and UBSan
     asan-only         it needs VARIANT=asan
@@ -56,7 +55,6 @@ class Header:
     short: tuple = ()
     long: tuple = ()
     limit: int = 300
-    name: str = ""
     flags: tuple = ()
     variable: str = ""  # of "for each"
     words: tuple = ()
@@ -66,7 +64,7 @@ def apply(header, word):
     key, _, value = word.partition("=")
     if word in FLAGS:
         header.flags += (word,)
-    elif key == "name" or (key in ("tier", "others") and value in TIERS):
+    elif key in ("tier", "others") and value in TIERS:
         setattr(header, key, value)
     elif key == "area" and set(value.split(",")) <= set(AREAS):
         header.areas += tuple(value.split(","))

@@ -13,7 +13,7 @@ from .tap import MISSING_PRIVILEGE
 
 LOGS = os.path.join(ROOT, "build", "test-logs")
 VALGRIND = ["valgrind", "-q", "--leak-check=full", "--show-leak-kinds=definite", "--errors-for-leak-kinds=definite", "--error-exitcode=9"]
-# bats parses a file almost twice as fast in this locale.  cli/common.bash sets UTF-8 for the tests.
+# bats parses a file almost twice as fast in this locale.  lib/bats/common.bash sets UTF-8 for the tests.
 BATS_LOCALE = {"LC_ALL": "C"}
 
 
@@ -44,15 +44,16 @@ def bats_filter(entry, part):
 
 def command(entry, part, build):
     """Return the words of the job, and what it adds to the environment."""
-    path, (group, _, name) = str(entry.path), entry.name.partition("/")
+    path, name = str(entry.path), entry.name.rpartition("/")[2]
     under = VALGRIND if os.environ.get("VARIANT") == "valgrind" else []
     if "namespaces" in entry.header.flags and not can_unshare():
         return ["echo", f"1..1\nok 1 # skip {MISSING_PRIVILEGE}namespaces"], {}
-    if group == "unit":
+    if path.endswith(".c") and name.startswith("test_"):
         return [*under, f"{build}/unit/{name}"], {"CMOCKA_MESSAGE_OUTPUT": "TAP"}
-    if group == "fuzz":
-        return [*under, f"{build}/targets/{name}", "-n", "300", f"{ROOT}/tests/fuzz/corpus/{name}"], {}
-    if group == "contract":
+    if path.endswith(".c"):
+        name = name.removeprefix("fuzz_")
+        return [*under, f"{build}/targets/{name}", "-n", "300", f"{ROOT}/tests/unit/fuzz/corpus/{name}"], {}
+    if entry.name.startswith("cli/contract/"):
         return [path, name, "--tap", "-T"], BATS_LOCALE
     if path.endswith(".bats"):
         return ["bats", "--tap", "-T", *bats_filter(entry, part), path], BATS_LOCALE

@@ -8,7 +8,7 @@ FILE holds the greatest factor of the last WINDOW seconds, so that a test that a
 machine has needed meanwhile; and what it is made of: how much longer work takes, and by how many ms somebody was woken up late, then
 and since the beginning: what must live through the next time needs room for that.
 Others' load counts, and so does what the suite itself does to the machine: that is allowed for.
-A job in Python asks factor(); one in bash "stretch" or "lasting" (tests/cli/common.bash).
+A job in Python asks factor(); one in bash "stretch" or "lasting" (tests/lib/bats/common.bash).
 
 The factor is for time bounds, and never excuses an overlap.  FILE.stalls gets a line for each stall: the ms by which it exceeded
 a usual late wake-up.

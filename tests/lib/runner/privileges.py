@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What the runner may do with namespaces.  cli/privileges.bash is the counterpart for single bats tests."""
+"""What the runner may do with namespaces.  lib/bats/privileges.bash is the counterpart for single bats tests."""
 
 import functools
 import os

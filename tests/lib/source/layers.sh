@@ -1,15 +1,15 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# suite: tier=quick area=docs,build limit=120 name=layers
+# suite: tier=quick area=docs,build limit=120
 # What is forbidden in the source and its documents, read off the objects, the includes and the files.  Prints TAP.
 # Every rule is first tried on something that breaks it: a rule that finds nothing in that fails.
 set -u
-cd "$(dirname "$0")/../.." || exit 1
+cd "$(dirname "$0")/../../.." || exit 1
 export LC_ALL=C
 build=${NETFLOCK_BUILD:-build}
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/layers.XXXXXX")
 trap 'rm -rf "$tmp"' EXIT
-. tests/tools/tap.sh
+. tests/lib/tools/tap.sh
 objects=("$build"/obj/*.o "$build"/obj/*/*.o "$build"/obj/*/*/*.o)
 sources=(src/*.[ch] src/*/*.[ch] src/*/*/*.[ch])
 
@@ -234,7 +234,7 @@ long_functions() {
 
 without_licence() {
 	find . -name .git -prune -o -path ./build -prune -o -name __pycache__ -prune -o -type f \
-		! -name COPYING ! -name '.[!.]*' ! -name '*.md' ! -path './tests/fuzz/corpus/*' -exec grep -L 'SPDX-License-Identifier: MIT' {} +
+		! -name COPYING ! -name '.[!.]*' ! -name '*.md' ! -path './tests/unit/fuzz/corpus/*' -exec grep -L 'SPDX-License-Identifier: MIT' {} +
 }
 
 # Paths of one machine and marks of unfinished work.
@@ -304,12 +304,12 @@ check_finds "a long function is found" "$(long_functions "$tmp/long.c")"
 check "every file states its licence" "$(without_licence)"
 # Among a test's children is bats' own watch over its limit.
 waits() { grep -nE '^[[:space:]]*wait$' "$@" /dev/null; }
-check "every wait of a test says for whom" "$(waits tests/*/*.bats tests/cli/*/*.bats)"
+check "every wait of a test says for whom" "$(waits tests/*/*.bats tests/*/*/*.bats)"
 printf '\twait\n' >"$tmp/wait.bats"
 check_finds "a wait for everybody is found" "$(waits "$tmp/wait.bats")"
 # A merge keeps both of two lines.
 repeated() { sed -nE 's/^([a-z-]+) +.*/\1/p' "$@" | sort | uniq -d; }
-check "every message in tests/cli/messages.txt has a name of its own" "$(repeated tests/cli/messages.txt)"
+check "every message in tests/lib/bats/messages.txt has a name of its own" "$(repeated tests/lib/bats/messages.txt)"
 printf 'busy  x\nbusy  y\n' >"$tmp/messages"
 check_finds "a name that stands there twice is found" "$(repeated "$tmp/messages")"
 check "no paths of one machine, no unfinished marks" "$(private_paths .)"
@@ -350,10 +350,10 @@ for cited in lua/tails.lua base/span.h 'no_such_file.c.'; do
 	echo "/* See $cited */" >"$tmp/citation"
 	check_finds "a cited file that does not exist is found: $cited" "$(lost_files "$tmp/citation" /dev/null)"
 done
-check "every mutant has its place in the source, and its test" "$(python3 -B tests/mutants/mutants.py --misplaced 2>&1)"
+check "every mutant has its place in the source, and its test" "$(python3 -B tests/lib/mutants/mutants.py --misplaced 2>&1)"
 check_finds "a mutant that has lost both is found" "$(python3 -B -c 'import sys
-sys.path.insert(0, "tests/mutants")
+sys.path.insert(0, "tests/lib/mutants")
 import mutants
-print(*mutants.misplaced([("lost", "main.c", "main", "no such text", "", ["cli/reset: no such test"])]), sep="\n")')"
+print(*mutants.misplaced([("lost", "main.c", "main", "no such text", "", ["cli/operator/reset: no such test"])]), sep="\n")')"
 check "the manual is clean mdoc" "$(mandoc -T lint -W warning man/*.[1-8] 2>&1)"
 tap_finish

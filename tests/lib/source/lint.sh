@@ -5,7 +5,7 @@
 # ANALYZER=no leaves out clang's static analyzer, which takes most of the time.
 # Exits with 1 on a finding, a missing linter or missing history.
 set -euo pipefail
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../../.."
 options=("$@")
 BATCH=16 # files for one start of a linter
 read -ra compiler <<<"$COMPILE"
@@ -91,7 +91,7 @@ lint() {
 	check_together c clang-format-22 --dry-run --Werror
 	check_together c clang-tidy
 	check_together c cppcheck --quiet --language=c --std=c11 --enable=warning,portability,performance --inline-suppr \
-		--error-exitcode=1 --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc -Itests/unit
+		--error-exitcode=1 --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc -Itests/unit -Itests/lib
 	check_together lua luacheck --no-color
 	check_together python flake8
 }

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 """usage: advice.py SOURCES LIST
 
-Print where LIST (tests/cli/advice.txt) does not agree with the C sources, or with the tests that it names."""
+Print where LIST (tests/cli/operator/advice.txt) does not agree with the C sources, or with the tests that it names."""
 
 import re
 import sys
@@ -18,7 +18,7 @@ ADVICE = re.compile(r"""
 """, re.X)
 # A statement that uses one of these is advice, with all its literals.
 HELPERS = re.compile(r"\b(advice_command|advice_add_word|quote_word|secret_chmod|reset_call|reset_now_call)\b")
-# Usage and examples, which cli/help runs; and what only formats a call.
+# Usage and examples, which cli/options/help runs; and what only formats a call.
 IGNORED = ("forms.c", "base/secrets/secret.h", "lock/advice.c", "options/repeat.c", "run/job_run.c")
 
 STRING = r'"((?:\\.|[^"\\])*)"'
@@ -40,9 +40,8 @@ def pieces(source):
 
 def test_exists(folder, test):
     name, _, title = test.partition(": ")
-    group, _, stem = name.partition("/")
     return any(line.startswith("@test") and title in line
-               for file in folder.glob(f"{group}/**/{stem}.bats") for line in file.read_text().splitlines())
+               for file in folder.glob(f"{name}.bats") for line in file.read_text().splitlines())
 
 
 def findings(sources, table):
@@ -56,7 +55,7 @@ def findings(sources, table):
     for words, test in rows:
         if not any(words.strip() in piece for piece in found):
             yield f"no such advice: {words.strip()}"
-        if not test.startswith("- ") and not test_exists(table.parent.parent, test):
+        if not test.startswith("- ") and not test_exists(table.parents[2], test):
             yield f"no such test: {test}"
 
 

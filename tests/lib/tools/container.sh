@@ -4,7 +4,7 @@
 # few capabilities, no new namespaces, and a process 1 that reaps no orphans.
 # usage, as root and after "make programs": container.sh COMMAND [ARG]...
 set -eu
-refuse=$(dirname "$0")/../../build/tools/refuse
+refuse=$(dirname "$0")/../../../build/tools/refuse
 capabilities=-all
 for name in audit_write chown dac_override fowner fsetid kill mknod net_bind_service net_raw \
 	setfcap setgid setpcap setuid sys_chroot; do

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Preloaded into cron (build/tools/cronshim.so), so that a test decides when
- * its sleep ends: see tests/schedule/hosts.py.
+ * its sleep ends: see tests/faults/schedule/hosts.py.
  */
 #include <errno.h>
 #include <grp.h>

@@ -7,7 +7,7 @@
 #include <sys/ptrace.h>
 #include <sys/time.h>
 
-#include "../../src/base/os/syscalls.h"
+#include "../../../src/base/os/syscalls.h"
 
 /* What the second parameter of gettimeofday() points to. */
 #if defined(__GLIBC__) && __GLIBC__ == 2 && __GLIBC_MINOR__ < 31

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# One sentence of tests/cli/messages.txt as an extended regular expression for the whole line.
+# One sentence of tests/lib/bats/messages.txt as an extended regular expression for the whole line.
 # usage: awk [-v begins="netflock: "] -f sentence.awk FILE MESSAGE [WORD=VALUE | WORD=@MESSAGE | WORD~REGEX]...
 function quoted(text) {
 	gsub(/[][\\.*^$+?(){}|]/, "\\\\&", text)
@@ -15,7 +15,7 @@ function filled(text, word, value,    at, done) {
 	return done text
 }
 function die(why) {
-	print "tests/cli/messages.txt: " why >"/dev/stderr"
+	print "tests/lib/bats/messages.txt: " why >"/dev/stderr"
 	exit 1
 }
 function of(name) {

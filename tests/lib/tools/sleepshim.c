@@ -2,7 +2,7 @@
 /*
  * Preloaded into netflock --crontab (build/tools/sleepshim.so), so that it
  * sleeps in simulated time while it has no children: see
- * tests/schedule/hosts.py.  It writes the seconds to the FIFO /run/asleep, and
+ * tests/faults/schedule/hosts.py.  It writes the seconds to the FIFO /run/asleep, and
  * continues when a byte arrives on /run/wake.  If $SLEEPSHIM_RETRIES is set,
  * that includes the pauses between attempts to connect.
  *

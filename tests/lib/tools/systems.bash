@@ -5,8 +5,8 @@
 # unpack_source, new_system, and step for each step.  End with tap_finish.
 #
 # Environment: DEBIAN_MIRROR; CACHE, by default build/packages, which keeps the bare systems and what apt has downloaded.
-# shellcheck source=tests/tools/tap.sh
-. tests/tools/tap.sh
+# shellcheck source=tests/lib/tools/tap.sh
+. tests/lib/tools/tap.sh
 
 # systems_setup NAME: the steps are in tests/systems/NAME.sh, and their logs go to build/NAME.
 systems_setup() {
@@ -36,7 +36,7 @@ new_system() {
 	mkdir "$work/system"
 	tar -xf "$cache/$release.tar" -C "$work/system" || exit
 	cp /etc/resolv.conf "$work/system/etc"
-	[ "$release" = sid ] || tests/tools/toolchain.sh "$work/system" "$cache/toolchain" || exit
+	[ "$release" = sid ] || tests/lib/tools/toolchain.sh "$work/system" "$cache/toolchain" || exit
 }
 
 # step NAME: run the script in the system with the arguments VERSION and NAME.  Its mounts and processes end with it.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Private Redis servers on TCP ports, for programs in Python.  tests/cli/several.bash is the counterpart for bats.
+"""Private Redis servers on TCP ports, for programs in Python.  tests/lib/bats/several.bash is the counterpart for bats.
 
     with Servers(directory) as servers:
         master = servers.start("appendonly yes")

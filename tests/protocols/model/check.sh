@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=protocol early name=model limit=420
+# suite: tier=full area=protocol early limit=420
 # suite: short='lose-lock limits-late lease-prompt NOHOLD LIMITS_OWN LEASE_FRONT'
 #
 # Checks the models of the queue protocol, queue.pml, of limits and several
@@ -16,8 +16,8 @@ LC_ALL=C
 export LC_ALL
 
 here=$(cd "$(dirname "$0")" && pwd) || exit 1
-# shellcheck source=tests/tools/tap.sh
-. "$here/../tools/tap.sh"
+# shellcheck source=tests/lib/tools/tap.sh
+. "$here/../../lib/tools/tap.sh"
 compiler=$(command -v tcc) || compiler=${CC:-gcc}
 
 # Lines of the tables below: those that $NAMES names, or all.

@@ -191,30 +191,30 @@ static void
 job_rows(enum effort effort)
 {
 	heading("job health: a tenth of the jobs is held and a tenth is failing, medians");
-	bench_by_script("tests/bench/jobs.py", effort == QUICK ? 1 : 3);
+	bench_by_script("tests/systems/bench/jobs.py", effort == QUICK ? 1 : 3);
 }
 
 static void
 server_rows(enum effort effort)
 {
 	heading("the server's processor time for one call, medians");
-	bench_by_script("tests/bench/cost.py", effort == QUICK ? 5 : 40);
+	bench_by_script("tests/systems/bench/cost.py", effort == QUICK ? 5 : 40);
 	heading("a burst of calls for 100 scheduled jobs, with warm and empty script caches");
-	bench_by_script("tests/bench/burst.py", effort == QUICK ? 1000 : 5000);
+	bench_by_script("tests/systems/bench/burst.py", effort == QUICK ? 1000 : 5000);
 }
 
 static void
 crontab_rows(enum effort effort)
 {
 	heading("a crontab: a pass and an idle loop, medians");
-	bench_by_script("tests/bench/crontab.py", effort == QUICK ? 1 : 9);
+	bench_by_script("tests/systems/bench/crontab.py", effort == QUICK ? 1 : 9);
 }
 
 static void
 fleet_rows(enum effort effort)
 {
 	heading("an idle pass among 1,000 hosts and among 3: the server's time and bytes");
-	bench_by_script("tests/bench/fleet.py", effort == FULL ? 15 : 3);
+	bench_by_script("tests/systems/bench/fleet.py", effort == FULL ? 15 : 3);
 }
 
 /* The seconds are a multiple of the 3 s between renewals. */
@@ -222,7 +222,7 @@ static void
 idle_rows(enum effort effort)
 {
 	heading("an idle holder: wake-ups per second, once its job is ten seconds old");
-	bench_by_script("tests/bench/idle.py", effort == QUICK ? 6 : 15);
+	bench_by_script("tests/systems/bench/idle.py", effort == QUICK ? 6 : 15);
 }
 
 static void
@@ -231,7 +231,7 @@ outage_rows(enum effort effort)
 	if (effort == QUICK)
 		return;
 	heading("an outage of 10 s: the processor time of 50 holders among 3,000 other processes");
-	bench_by_script("tests/bench/outage.py", 10);
+	bench_by_script("tests/systems/bench/outage.py", 10);
 }
 
 static void
@@ -240,7 +240,7 @@ supervisor_rows(enum effort effort)
 	if (effort == QUICK)
 		return;
 	heading("watching a job: processor time relative to 2.0.0, medians");
-	bench_by_script("tests/bench/supervisor.py", 3);
+	bench_by_script("tests/systems/bench/supervisor.py", 3);
 }
 
 static void
@@ -248,9 +248,9 @@ link_rows(enum effort effort)
 {
 	bench_link(effort == QUICK ? 3 : 9);
 	heading("calls for many jobs: round trips");
-	bench_by_script("tests/bench/many.py", 200);
+	bench_by_script("tests/systems/bench/many.py", 200);
 	if (effort != QUICK)
-		bench_by_script("tests/bench/many.py", 5000);
+		bench_by_script("tests/systems/bench/many.py", 5000);
 }
 
 static void
@@ -289,11 +289,11 @@ all_rows(enum effort effort)
 	heading("a busy lock, -n");
 	bench_busy(batches(effort));
 	heading("peers, in turn with netflock");
-	bench_by_script("tests/bench/peers.py", quick ? 3 : 15);
+	bench_by_script("tests/systems/bench/peers.py", quick ? 3 : 15);
 	heading("Python libraries: what they cost, and netflock with their locks");
-	bench_by_script("tests/bench/libraries.py", quick ? 3 : 9);
+	bench_by_script("tests/systems/bench/libraries.py", quick ? 3 : 9);
 	heading("Sentinels, a cluster and five servers that vote, next to the plain URL of one server");
-	bench_by_script("tests/bench/topologies.py", quick ? 3 : 15);
+	bench_by_script("tests/systems/bench/topologies.py", quick ? 3 : 15);
 }
 
 static const struct mode {

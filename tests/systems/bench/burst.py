@@ -18,7 +18,7 @@ import time
 
 from peers import TESTS, workplace
 
-sys.path.insert(0, TESTS)
+sys.path.insert(0, f"{TESTS}/lib")
 from tools.topology import HOST, Servers, url  # noqa: E402
 
 JOBS = 100

@@ -8,8 +8,8 @@
 #   bundle.pem               for SSL_CERT_FILE: the system's bundle, followed by the CA
 set -eu
 CERTS=$1
-# shellcheck source=tests/cli/certificates.bash
-. "$(dirname "$0")/../cli/certificates.bash"
+# shellcheck source=tests/lib/bats/certificates.bash
+. "$(dirname "$0")/../../lib/bats/certificates.bash"
 
 system=$(openssl version -d | cut -d '"' -f 2)/cert.pem
 if [ ! -s "$system" ]; then

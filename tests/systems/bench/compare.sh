@@ -19,7 +19,7 @@
 #             holder of a valid Lease, and never ends one.  No failover is run.
 # shellcheck disable=SC2016,SC2317,SC2329  # text for other shells; functions are called as "${tool}_lock"
 set -u
-root=$(cd "$(dirname "$0")/../.." && pwd)
+root=$(cd "$(dirname "$0")/../../.." && pwd)
 program=${NETFLOCK:-$root/build/netflock} watch=${WATCH:-90} later=${LATER:-90} tool=${1:-}
 # Server N listens on $net.N:$port.  Number 9 is a relay to server 1.
 net=127.$((1 + RANDOM % 250)).$((RANDOM % 250)) port=31001
@@ -40,7 +40,7 @@ redis() { redis-cli -h "$net.$1" -p $port "${@:2}"; }
 netflock_server() {
 	local replica=()
 	[ "$1" = 1 ] || replica=(--replicaof "$net.1" "$port")
-	exec "$root/tests/tools/redis-server.sh" --bind "$net.$1" --port $port --protected-mode no --dbfilename "$1.rdb" \
+	exec "$root/tests/lib/tools/redis-server.sh" --bind "$net.$1" --port $port --protected-mode no --dbfilename "$1.rdb" \
 		--repl-diskless-sync no "${replica[@]}"
 }
 netflock_ready() { redis "$1" ROLE | grep -qxE 'master|connected'; }

@@ -22,7 +22,7 @@ from statistics import median
 
 from peers import TESTS, workplace
 
-sys.path.insert(0, TESTS)
+sys.path.insert(0, f"{TESTS}/lib")
 from tools.topology import HOST, Servers, url  # noqa: E402
 
 JOBS = 40

@@ -24,7 +24,7 @@ from statistics import median
 import cost
 from peers import TESTS, workplace
 
-sys.path.insert(0, TESTS)
+sys.path.insert(0, f"{TESTS}/lib")
 from tools.topology import Servers, url, wait_until  # noqa: E402
 
 SIZES = (100, 1000)

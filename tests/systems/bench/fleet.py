@@ -26,7 +26,7 @@ import redis
 from crontab import HEADS, IDLE_HOURS, MINUTE
 from peers import TESTS, workplace
 
-sys.path.insert(0, TESTS)
+sys.path.insert(0, f"{TESTS}/lib")
 from tools.topology import HOST, Servers, url  # noqa: E402
 
 TOOLS = Path(TESTS, "../build/tools").resolve()

@@ -21,7 +21,7 @@ from pathlib import Path
 from crontab import avoid_minute_change
 from peers import TESTS, workplace
 
-sys.path.insert(0, TESTS)
+sys.path.insert(0, f"{TESTS}/lib")
 from runner.launcher import reserve_port  # noqa: E402
 from tools.topology import Servers, url, wait_until  # noqa: E402
 
@@ -106,7 +106,7 @@ class Holder:
 
 def tls_settings(servers):
     here, port = os.getcwd(), reserve_port(servers)
-    subprocess.run(["bash", f"{TESTS}/bench/certificates.sh", here], check=True)
+    subprocess.run(["bash", f"{TESTS}/systems/bench/certificates.sh", here], check=True)
     servers.start(f"tls-port {port}", f"tls-cert-file {here}/server.pem", f"tls-key-file {here}/server.key",
                   "tls-auth-clients no")
     return {"NETFLOCK_URL": f"rediss://localhost:{port}", "SSL_CERT_FILE": f"{here}/ca.pem"}

@@ -15,7 +15,7 @@ import sys
 import time
 
 PROTOCOLS = ["python-redis-lock", "redis-py", "redilock", "portalocker"]
-PEER = [sys.executable, "-B", os.path.join(os.path.dirname(os.path.abspath(__file__)), "../interop/peer.py")]
+PEER = [sys.executable, "-B", os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../cli/interop/peer.py")]
 TIME = 10  # seconds for anything that is waited for
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from peers import TESTS, workplace
 
-sys.path.insert(0, TESTS)
+sys.path.insert(0, f"{TESTS}/lib")
 from tools.topology import Link, Servers, url  # noqa: E402
 
 RTT = 30  # ms; so long that a batch is written before its first reply comes

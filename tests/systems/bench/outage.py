@@ -18,7 +18,7 @@ import time
 from idle import AGE, FORMS, Holder, threads, write_programs
 from peers import TESTS, workplace
 
-sys.path.insert(0, TESTS)
+sys.path.insert(0, f"{TESTS}/lib")
 from tools.topology import Servers, url  # noqa: E402
 
 HOLDERS = 50

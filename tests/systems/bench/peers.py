@@ -22,9 +22,9 @@ import sys
 import tempfile
 import time
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+TESTS = os.path.abspath(os.path.join(__file__, "../../.."))
 BUILD = os.path.join(os.path.dirname(TESTS), "build")
-PYTHON = [sys.executable, "-B", os.path.join(TESTS, "interop/peer.py"), "--ttl", "30"]
+PYTHON = [sys.executable, "-B", os.path.join(TESTS, "cli/interop/peer.py"), "--ttl", "30"]
 WAITERS = 10
 CONTENDERS = 8
 TURNS = 24
@@ -81,7 +81,7 @@ def all_peers(netflock):
         Peer("etcdctl lock", ["etcdctl", "lock", "etcd", "--"], have("etcd", "etcdctl")),
         Peer("redis-py", [*PYTHON, "redis-py", "run", "redis-py"], redis),
         Peer("portalocker", [*PYTHON, "portalocker", "run", "portalocker"], redis and portalocker),
-        Peer("node redlock", ["node", os.path.join(TESTS, "interop/redlock.js"), "redlock"], redlock and have("node")),
+        Peer("node redlock", ["node", os.path.join(TESTS, "cli/interop/redlock.js"), "redlock"], redlock and have("node")),
     ]
 
 

@@ -39,7 +39,7 @@ many_locks(void)
 	const char *const make[] = { "sh", "-c", command, NULL };
 	const char *const status[] = { netflock, "status", NULL };
 
-	snprintf(command, sizeof(command), "tests/tools/locks.py --count 100000 job t | redis-cli -s %s --pipe", socket_file);
+	snprintf(command, sizeof(command), "tests/lib/tools/locks.py --count 100000 job t | redis-cli -s %s --pipe", socket_file);
 	timed(environment(unix_url, "LC_ALL=C"), make);
 	result("server", "status of 100,000 locks", (double)timed(environment(unix_url, "LC_ALL=C"), status) / 1e9, "s", NO_GOAL);
 	ask("FLUSHALL", command, sizeof(command));

@@ -72,9 +72,9 @@ void
 start_server(void)
 {
 	char port[16], tls_port[16], cert_file[96], key_file[96];
-	const char *const certify[] = { "bash", "tests/bench/certificates.sh", dir, NULL };
+	const char *const certify[] = { "bash", "tests/systems/bench/certificates.sh", dir, NULL };
 	const char *const argv[] = { "setpriv", "--pdeathsig", "KILL", "--", "bash",
-		"tests/tools/server.sh", dir, "--port", port, "--bind",
+		"tests/lib/tools/server.sh", dir, "--port", port, "--bind",
 		"127.0.0.1", "--maxclients", "24000", "--tls-port", tls_port,
 		"--tls-cert-file", cert_file, "--tls-key-file", key_file,
 		"--tls-ca-cert-file", ca_file, "--tls-auth-clients", "no", NULL };

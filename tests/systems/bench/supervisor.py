@@ -23,7 +23,7 @@ import outage
 from idle import AGE, FORMS, Holder, write_programs
 from peers import TESTS, workplace
 
-sys.path.insert(0, TESTS)
+sys.path.insert(0, f"{TESTS}/lib")
 from tools.topology import Servers, url  # noqa: E402
 
 RELEASED = os.path.join(TESTS, "../build/optimised/447f410f/build/netflock")

@@ -14,7 +14,7 @@ from statistics import median
 
 from peers import TESTS, Peer, hand_over, in_turn, workplace, wrap
 
-sys.path.insert(0, TESTS)
+sys.path.insert(0, f"{TESTS}/lib")
 from tools.topology import Link, Servers, url  # noqa: E402
 
 RTT = 200  # ms; so long that the start of a process hardly counts

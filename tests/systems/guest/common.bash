@@ -28,7 +28,7 @@ make_image() {
 }
 setup_file() {
 	local name
-	for name in backup report worker step; do install "$TREE/tests/guest/work.sh" "/usr/local/bin/$name"; done
+	for name in backup report worker step; do install "$TREE/tests/systems/guest/work.sh" "/usr/local/bin/$name"; done
 	install "$TREE/build/static/netflock" /opt
 	mkdir -p "$CGROUP" /usr/local/libexec/netflock
 	ln -sf ../../bin/netflock /usr/local/libexec/netflock/flock

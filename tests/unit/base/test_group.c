@@ -4,7 +4,7 @@
 
 #include <unistd.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #define ANN "ann:x:1000:1000::/:/bin/sh\n"
 #define ROOT "root:x:0:0::/:/bin/sh\n"

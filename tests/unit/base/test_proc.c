@@ -18,12 +18,12 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/os/kernel.h"
 #include "base/os/task.h"
-#include "support/needs.h"
-#include "support/subject.h"
+#include "cmocka/needs.h"
+#include "cmocka/subject.h"
 
 TEST(a_name_that_looks_like_fields_is_skipped)
 {

@@ -9,10 +9,10 @@
 #include <sys/resource.h>
 #include <time.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/error/failure.h"
-#include "support/scratch_directory.h"
+#include "cmocka/scratch_directory.h"
 
 #define BERLIN "CET-1CEST,M3.5.0,M10.5.0/3"
 #define HAVANA "CST5CDT,M3.2.0/0,M11.1.0/1"

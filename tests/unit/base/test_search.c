@@ -6,12 +6,12 @@
 #include <errno.h>
 #include <link.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/os/interpreter.h"
 #include "base/text/patterns.h"
-#include "support/needs.h"
-#include "support/scratch_directory.h"
+#include "cmocka/needs.h"
+#include "cmocka/scratch_directory.h"
 
 /* A script that begins with LINE needs PATH (NULL: none), then PROGRAM. */
 static void

@@ -10,15 +10,15 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/error/failure.h"
 #include "base/error/limits.h"
 #include "base/error/status.h"
 #include "base/secrets/group.h"
 #include "base/secrets/password.h"
-#include "support/needs.h"
-#include "support/scratch_directory.h"
+#include "cmocka/needs.h"
+#include "cmocka/scratch_directory.h"
 
 #define BOM "\xef\xbb\xbf"
 

@@ -2,7 +2,7 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/text/shell.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/text/text.h"
 

@@ -24,7 +24,7 @@
 #include "base/os/task.h"
 #include "run/workload/init.h"
 #include "base/os/signals.h"
-#include "support/needs.h"
+#include "cmocka/needs.h"
 
 /* What a child sees that has taken its signals: its wait status. */
 static int

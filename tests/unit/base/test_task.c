@@ -20,14 +20,14 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/os/ancestry.h"
 #include "base/os/kernel.h"
 #include "base/os/proc.h"
 #include "base/os/title.h"
 #include "base/secrets/privacy.h"
-#include "support/needs.h"
+#include "cmocka/needs.h"
 
 static char **own_argv;
 static bool poses_as_first; /* process of a PID namespace */

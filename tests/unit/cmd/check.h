@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <termios.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "forms.h"
 #include "options/form.h"

@@ -2,7 +2,7 @@
 /* suite: tier=quick area=operator sanitized limit=60 */
 #include "cmd/hints/candidates.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/text/text.h"
 

@@ -3,7 +3,7 @@
 /* When a job gets the advice on --rerun, and how many attempts it has left. */
 #include "cmd/health/repair.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "cmd/health/retry.h"
 #include "lock/connection.h"

@@ -16,8 +16,8 @@
 #include "options/options.h"
 
 #include "output.h"
-#include "support/empty_environment.h"
-#include "support/scratch_directory.h"
+#include "cmocka/empty_environment.h"
+#include "cmocka/scratch_directory.h"
 
 /* The lines of a named job that is due each minute. */
 #define JOB(comment) "# netflock: " comment "\n* * * * * work\n"

@@ -6,7 +6,7 @@
 #ifndef TEST_SIMULATION_H
 #define TEST_SIMULATION_H
 
-#include "support/wait.h"
+#include "cmocka/wait.h"
 
 #define MINUTE INT64_C(1772421300000) /* 2026-03-02 03:15 UTC */
 

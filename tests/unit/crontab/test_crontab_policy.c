@@ -3,7 +3,7 @@
 /* How the run of a crontab's job differs from a call with --schedule. */
 #include "crontab/parse/policy.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "run/job_spec.h"
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/error/failure.h"
 #include "crontab/parse/arena.h"

@@ -13,7 +13,7 @@
 #include "crontab/parse/user.h"
 
 #include "crontab/output.h"
-#include "support/scratch_directory.h"
+#include "cmocka/scratch_directory.h"
 
 #define LIST(...) ((const char *const[]){ __VA_ARGS__, NULL })
 

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #define X4(s) s s s s
 #define LONG_BASE64 X4(X4("YWJjZGVm"))

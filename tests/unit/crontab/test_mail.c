@@ -16,8 +16,8 @@
 
 #include "crontab/output.h"
 #include "crontab/simulation.h"
-#include "support/empty_environment.h"
-#include "support/scratch_directory.h"
+#include "cmocka/empty_environment.h"
+#include "cmocka/scratch_directory.h"
 
 static struct crontab_call call;
 static struct variables variables;

@@ -2,7 +2,7 @@
 /* suite: tier=quick area=crontab sanitized limit=60 */
 #include "crontab/jobs/overrun.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "crontab/plan/due.h"
 

@@ -3,7 +3,7 @@
 /* Which counterparts deserve a warning. */
 #include "crontab/plan/pairing.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #define HOUR INT64_C(3600000)
 #define MOVED .transfer = PAIRING_TRANSFERRED

@@ -3,7 +3,7 @@
 /* The planner, for a file whose one job is due each minute. */
 #include "crontab/plan/planner.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "crontab/parse/settings.h"
 

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #define X8 "xxxxxxxx"
 #define X72 X8 X8 X8 X8 X8 X8 X8 X8 X8

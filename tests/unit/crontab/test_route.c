@@ -2,7 +2,7 @@
 /* suite: tier=quick area=crontab sanitized limit=60 */
 #include "crontab/mail/route.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 TEST(a_loop_logs_unless_a_recipient_gets_the_mail)
 {

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #define SURVIVES "a job survives an outage of 21s (lease 30s)"
 #define TAKES ", and a failover takes up to "

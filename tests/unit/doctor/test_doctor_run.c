@@ -10,7 +10,7 @@
 #include "doctor/doctor.h"
 #include "lock/backend.h"
 #include "redis/topology/discovery.h"
-#include "support/scratch_directory.h"
+#include "cmocka/scratch_directory.h"
 
 #define CONNECT_MS 700
 #define IO_MS 2000

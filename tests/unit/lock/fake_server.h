@@ -12,13 +12,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/error/failure.h"
 #include "base/time/deadline.h"
 #include "redis/session/session.h"
 #include "redis/url/url.h"
-#include "support/clock.h"
+#include "cmocka/clock.h"
 
 /* The instant MS after the beginning of a test. */
 #define AT(ms) ((STARTED_MS + (int64_t)(ms)) * DEADLINE_MS)

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "lock/connection.h"
 

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/text/patterns.h"
 #include "base/text/text.h"

@@ -5,7 +5,7 @@
 #include "base/time/schedule.h"
 #include "lock/lock.h"
 #include "redis/topology/failover.h"
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #define DEFAULT .default_ttl = true, .renewed = true
 #define CONFIGURED .renewed = true

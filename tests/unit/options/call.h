@@ -18,7 +18,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/message.h"
 #include "base/text/text.h"

@@ -6,7 +6,7 @@
  */
 #include <stdlib.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 #include <argtable2.h>
 
 static struct arg_lit *shared, *exclusive;

@@ -24,12 +24,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/text/text.h"
 #include "base/time/deadline.h"
 #include "redis/session/reply.h"
-#include "support/wait.h"
+#include "cmocka/wait.h"
 
 #define ANY_SERVER (-1)
 #define CONNECT "<connect>"	     /* as the request of a rule */

@@ -3,7 +3,7 @@
 #include "redis/url/locator.h"
 
 #include "redis/url/url.h"
-#include "support/test.h"
+#include "cmocka/test.h"
 
 static const struct locator_finder finder;
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include <hiredis/hiredis.h>
 

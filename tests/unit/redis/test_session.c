@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=connection sanitized limit=60 */
 /*
- * Against a private server and tests/tools/fakeredis.py, both started here;
+ * Against a private server and tests/lib/tools/fakeredis.py, both started here;
  * to be run from the top of the tree.  Names are resolved by a getaddrinfo()
  * of our own, so that they can have any addresses, or none for ever.
  */
@@ -145,7 +145,7 @@ in_dir(const char *name)
 }
 
 /* MS on a machine and a build as slow as this one is just now:
- * tests/runner/pace.py. */
+ * tests/lib/runner/pace.py. */
 static int
 stretched(int ms)
 {
@@ -188,7 +188,7 @@ static pid_t
 start_fake(
     const char *where, const char *const *rules, size_t count, char *endpoint)
 {
-	const char *argv[64] = { "python3", "tests/tools/fakeredis.py", where,
+	const char *argv[64] = { "python3", "tests/lib/tools/fakeredis.py", where,
 		"--log", in_dir("log") };
 	size_t len = 0;
 	ssize_t n;
@@ -235,7 +235,7 @@ can_connect(const char *path)
 static void
 start_server(void)
 {
-	const char *argv[] = { "tests/tools/redis-server.sh", "--port", "0",
+	const char *argv[] = { "tests/lib/tools/redis-server.sh", "--port", "0",
 		"--unixsocket", in_dir("s"), "--save", "", "--appendonly", "no",
 		"--dir", dir, NULL };
 	int out;

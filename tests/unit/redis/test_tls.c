@@ -22,7 +22,7 @@ main(void)
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/error/failure.h"
 #include "base/time/deadline.h"

@@ -9,7 +9,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/error/failure.h"
 #include "base/os/proc.h"
@@ -17,7 +17,7 @@
 #include "lock/file/file_wait.h"
 #include "run/descriptor/local.h"
 #include "run/job.h"
-#include "support/wait.h"
+#include "cmocka/wait.h"
 
 #define FOR_EVER (-1)
 #define LONGEST_PAUSE_MS 21

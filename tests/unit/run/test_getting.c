@@ -20,7 +20,7 @@
 #include "run/outage.h"
 #include "run/supervise/ping.h"
 #include "run/transcript.h"
-#include "support/clock.h"
+#include "cmocka/clock.h"
 
 #define NOW MS(100000)
 #define TAKES MS(1500) /* each lock_acquire() */

@@ -22,7 +22,7 @@
 #include "run/supervise/front.h"
 #include "run/testing.h"
 #include "run/workload/relay.h"
-#include "support/clock.h"
+#include "cmocka/clock.h"
 
 #define NOW MS(100000)
 #define RELAY 77

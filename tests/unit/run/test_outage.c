@@ -3,7 +3,7 @@
 /* How long a scheduled job waits for an unreachable server. */
 #include "run/outage.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 TEST(only_an_unattended_job_with_the_default_timeout_keeps_trying)
 {

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/time/deadline.h"
 

@@ -4,7 +4,7 @@
 #
 # VERSION.txt has the keys that a release wrote, one JSON array each (keys.py), and then one JSON object with its report.
 
-STORED=$TESTS/interop/stored
+STORED=$TESTS/cli/interop/stored
 RARE='0 0 29 2 *'
 
 # Whether $VERSION is this one or a later one.

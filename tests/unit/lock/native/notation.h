@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "lock/snapshot.h"
 #include "redis/session/reply.h"

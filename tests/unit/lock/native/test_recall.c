@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=protocol sanitized */
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include <string.h>
 

@@ -8,11 +8,11 @@
 #include <stdio.h>
 #include <sys/file.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/time/deadline.h"
 #include "run/descriptor/witness.h"
-#include "support/subject.h"
+#include "cmocka/subject.h"
 
 #define LAST_TAG ((1U << MARKER_TAG_BITS) - 1)
 

@@ -4,7 +4,7 @@
 
 #include <signal.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "run/members/traits.h"
 

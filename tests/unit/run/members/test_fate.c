@@ -2,7 +2,7 @@
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 #include "run/members/fate.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 /*
  * One letter for each membership: attached, detached, tied, left, dismissed.

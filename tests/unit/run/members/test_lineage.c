@@ -6,12 +6,12 @@
 #include <sched.h>
 #include <sys/resource.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "base/os/signal_names.h"
 #include "base/time/deadline.h"
 #include "run/members/traits.h"
-#include "support/subject.h"
+#include "cmocka/subject.h"
 
 static struct tree tree;
 static size_t reported;

@@ -2,7 +2,7 @@
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 #include "run/members/membership.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #define IS(membership, ...)                                               \
 	assert_int_equal(                                                 \

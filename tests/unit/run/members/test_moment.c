@@ -5,7 +5,7 @@
 #include "base/os/kernel.h"
 #include "run/child.h"
 #include "run/members/tree.h"
-#include "support/needs.h"
+#include "cmocka/needs.h"
 
 TEST(pids_order_the_processes_of_one_tick)
 {

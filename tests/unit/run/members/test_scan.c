@@ -4,7 +4,7 @@
 #include "run/members/scan.h"
 
 #include "run/child.h"
-#include "support/clock.h"
+#include "cmocka/clock.h"
 
 static pid_t children[4]; /* in ascending order */
 static struct visits {

@@ -3,7 +3,7 @@
 /* What the plan does when an advisory lease has long expired. */
 #include "run/supervise/page.h"
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #define SECOND (1000 * DEADLINE_MS)
 #define LATE (3600 * SECOND)

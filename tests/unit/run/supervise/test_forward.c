@@ -20,8 +20,8 @@
 #include "run/supervise/page.h"
 #include "run/supervise/ping.h"
 #include "run/workload/observer.h"
-#include "support/clock.h"
-#include "support/needs.h"
+#include "cmocka/clock.h"
+#include "cmocka/needs.h"
 
 /* All real processes have started after EARLY, and before LATE. */
 #define EARLY MS(1100)

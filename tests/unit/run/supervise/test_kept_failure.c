@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <stdio.h>
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 #include "lock/native/summary.h"
 #include "run/supervise/plan.h"

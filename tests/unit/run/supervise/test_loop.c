@@ -18,7 +18,7 @@
 #include "run/testing.h"
 #include "run/workload/script.h"
 #include "run/workload/workload.h"
-#include "support/wait.h"
+#include "cmocka/wait.h"
 
 #define NOW MS(100000)
 #define STEPS 8

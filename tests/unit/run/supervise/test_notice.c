@@ -17,7 +17,7 @@
 #include "run/supervise/survivors.h"
 #include "run/transcript.h"
 #include "run/workload/workload.h"
-#include "support/clock.h"
+#include "cmocka/clock.h"
 
 #define SCRIPT .locked = true, .losable = true
 #define COMMAND .foreground = true, SCRIPT

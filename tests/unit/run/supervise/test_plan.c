@@ -9,7 +9,7 @@
  *   move, search               what can happen, and in which orders
  */
 
-#include "support/test.h"
+#include "cmocka/test.h"
 
 /* Every unit test is built from a single source file. */
 /* NOLINTBEGIN(bugprone-suspicious-include) */

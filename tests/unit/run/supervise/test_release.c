@@ -7,7 +7,7 @@
 #include "run/session.h"
 #include "run/transcript.h"
 #include "run/workload/relay.h"
-#include "support/clock.h"
+#include "cmocka/clock.h"
 
 #define TIME_LEFT (60000 * DEADLINE_MS)
 

@@ -21,7 +21,7 @@
 #include "lock/expiry.h"
 #include "run/session.h"
 #include "run/transcript.h"
-#include "support/clock.h"
+#include "cmocka/clock.h"
 
 #define AT(ms) MS(100000 + (ms))
 #define IO_MS 2000

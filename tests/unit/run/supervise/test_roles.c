@@ -15,7 +15,7 @@
 #include "run/supervise/keeper.h"
 #include "run/supervise/printer.h"
 #include "run/transcript.h"
-#include "support/clock.h"
+#include "cmocka/clock.h"
 
 #define NOW MS(100000)
 #define WARM (NOW + PLAN_WARM_UP)

@@ -10,7 +10,7 @@
 #include "run/workload/command.h"
 #include "run/workload/script.h"
 #include "run/workload/workload.h"
-#include "support/needs.h"
+#include "cmocka/needs.h"
 
 #define FAMILY_MAX 16
 

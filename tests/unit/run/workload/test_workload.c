@@ -30,8 +30,8 @@
 #include "run/workload/scheduling.h"
 #include "run/workload/script.h"
 #include "run/workload/survey.h"
-#include "support/clock.h"
-#include "support/needs.h"
+#include "cmocka/clock.h"
+#include "cmocka/needs.h"
 
 #define NOW MS(100000)
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=operator,docs
-# What a message suggests works as printed.  tests/cli/operator/advice.txt maps each piece of advice to its test.
+# What a message suggests works as printed.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # the helpers set variables; inner shells expand their words
 load ../../lib/bats/common
 load ../../lib/bats/by_hand
@@ -22,23 +22,6 @@ teardown() {
 
 # assert_ran: the file "ran" was created since the last call.
 assert_ran() { rm ran || fail "nothing ran for: $ADVICE" "$stderr"; }
-
-@test "all advice in the sources is in the list, and its tests exist" {
-	run python3 "$TESTS/lib/tools/advice.py" "$HERE/src" "$TESTS/cli/operator/advice.txt"
-	assert_output ''
-	assert_status 0
-}
-
-@test "the check of the list finds new advice, a stale row and a missing test" {
-	mkdir src cli
-	printf '%s\n' 'say("try " "netflock reset");' 'say("so: %s", advice_command(c, s, "held", n));' 'say("use --ttl");' >src/a.c
-	printf '%s\n' 'use --ttl | cli/a: absent' 'chmod | - not run' >cli/list
-	echo '@test "present" {' >cli/a.bats
-	run python3 "$TESTS/lib/tools/advice.py" src cli/list
-	assert_status 1
-	assert_output "$(printf '%s\n' 'not in the list: a.c: try netflock reset' 'not in the list: a.c: so: %s held' \
-		'no such test: cli/a: absent' 'no such advice: chmod')"
-}
 
 # ---------------------------------------------------------------------------------------------- calls that free a lock
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=operator,docs
-# What status, reset, acquire and a guessed subcommand suggest works as printed (tests/cli/operator/advice.txt).
+# What status, reset, acquire and a guessed subcommand suggest works as printed.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # the helpers set variables; inner shells expand their words
 load ../../lib/bats/common
 load ../../lib/bats/by_hand

@@ -20,7 +20,7 @@ ln -s /usr/include/openssl/*.h "/usr/include/$(cc -print-multiarch)"/openssl/*.h
 # With the warnings that the program is built with.
 mapfile -t options < <(grep -oE -- ' -W[a-z][^ ]*' "$build/flags" | grep -v -- -Wl, | tr -d ' ' | sort -u)
 options+=(-O0 -std=c23 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -iquote tests/unit -Isrc
-	-isystem tests/lib/tools -isystem "$tmp/include")
+	-iquote tests/lib -isystem tests/lib/tools -isystem "$tmp/include")
 
 # with_library NAME: that unit test, as this machine has built it, calls hiredis or argtable2, or loads OpenSSL.
 with_library() { [ "$1" = test_tls ] || nm -Du "$build/unit/$1" | grep -qE ' (redis[A-Z]|freeReplyObject|sds|arg_)'; }

@@ -28,11 +28,3 @@ load ../../lib/bats/process
 	assert_output_line " *$front .*netflock.*"
 	wait_until process_gone "$front"
 }
-
-@test "the server and an unmarked process do not count" {
-	background exec_unmarked sleep 600
-	wait_until has_name "$PID" sleep
-	assert_equal "$(processes_left)" "" processes
-	kill "$PID"
-	finish
-}

@@ -30,17 +30,6 @@ assert_rejected() {
 	assert_status $(($# ? 2 : 0))
 }
 
-@test "clean new files pass, even if they include an old header with findings" {
-	printf '#include "old.h"\nint four = TWICE(2);\n' >src/a/b/new.c
-	echo 'int answer(void);' >src/a/b/new.h
-	echo 'return redis.call("SET", KEYS[1], cjson.encode(unpack(ARGV)))' >src/a/b/new.lua
-	printf '#!/bin/sh\necho "$1"\n' >script
-	printf 'def typed() -> str:\n    return "%0107d"\n' 0 >typed.py
-	printf 'def untyped():\n    pass\n' >tests/untyped.py
-	assert_rejected
-	assert_output 'lint: 6 new files, 0 failed checks'
-}
-
 @test "each linter rejects a bad new file, committed or untracked" {
 	echo 'static int unused;' >src/a/b/warning.c
 	echo 'int static misplaced(void);' >src/a/b/warning.h

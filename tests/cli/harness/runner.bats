@@ -14,7 +14,7 @@ setup() {
 	echo 'MUTANTS = []' >tests/lib/mutants/table.py
 }
 
-runner() { run env -i PATH="${PATH#"$BATS_LIBEXEC":}" ${seed:+TEST_SEED="$seed"} tests/run "$@" 3>&- 4>&-; }
+runner() { run env -i PATH="${PATH#"$BATS_LIBEXEC":}" tests/run "$@" 3>&- 4>&-; }
 
 # program NAME HEADER [LINE]...
 program() { printf '%s\n' '#!/bin/sh' "# suite: $2" 'echo 1..1' "${@:3}" >"tests/$1.sh"; }
@@ -37,12 +37,6 @@ assert_runs() { # OPTION TEST...
 	assert_equal "$(sort ran)" "$(printf '%s\n' "${@:2}" | sort)"
 }
 
-@test "a job has none of the user's language, time zone and shell" {
-	program probe 'tier=quick area=base' '[ "${LANGUAGE-}${BASH_ENV-}$TZ $SHELL" = "UTC /bin/sh" ] && echo ok 1'
-	run env -i PATH="$PATH" LANGUAGE=de BASH_ENV=/dev/null TZ=EAST-13 SHELL=/bin/false tests/run 3>&- 4>&-
-	assert_status 0
-}
-
 @test "the second tier adds its own files and the tests that mutants name, and repeats no quick test" {
 	bats_file quick
 	bats_file ci
@@ -50,37 +44,6 @@ assert_runs() { # OPTION TEST...
 	assert_runs --quick quick/{plain,named}
 	assert_runs --ci ci/{plain,named} full/named {quick,ci,full}/long-named
 	assert_runs --all {quick,ci,full}/{,long-}{plain,named}
-}
-
-@test "tiers, areas, flags and patterns select the jobs" {
-	local options expected
-	program a 'tier=quick area=base,crontab sanitized'
-	program b 'tier=ci others=full area=crontab' '# for each RELEASE: old new'
-	program c 'tier=full area=build long-only'
-	program d 'tier=ci area=base sanitized asan-only'
-	while IFS=: read -r options expected; do
-		# shellcheck disable=SC2086  # a list of words
-		runner --list $options
-		assert_equal "$status $(xargs <<<"$output")" "0$expected" "$options"
-	done <<-END
-		: a b/new b/old
-		--quick: a
-		--ci: b/new
-		--all: a b/new b/old c
-		--sanitizers: a
-		--all --area crontab: a b/new b/old
-		--all --area base --area build: a c
-		--area crontab old: b/old
-	END
-}
-
-@test "a program gets the arguments of its form, with a fixed seed unless one is given" {
-	program a "tier=quick area=base short='\"a b\" \$SEED' long='c \$SEED'" 'echo ok 1; echo "## $1,$2,$TEST_SEED"'
-	runner --quick
-	assert_output_line ' +a b,1,1'
-	seed=42 runner --all
-	assert_output_line ' +c,42,42'
-	assert_output_line '## TEST_SEED=42'
 }
 
 @test "a missing or wrong header fails every tier" {

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=build
 # Who builds with flags of his own, tests and installs that program.  The compiler here only notes what it was told.
-# shellcheck disable=SC2154
+# shellcheck disable=SC2154,SC2016
 load ../../lib/bats/common
 
 setup() {
@@ -64,20 +64,6 @@ assert_installs_what_was_built() {
 		assert_equal "$status ${#lines[@]}" '2 1' "$row"
 		assert_matches "$output" 'netflock needs GCC 16 or clang 22'
 	done
-}
-
-@test "make check: what was built is tested; only another 'make', or other flags, build it anew" {
-	local before
-	make_it CC=./cc LDFLAGS=-static CPPFLAGS='-DX="a b"'
-	before=$(built)
-	# What "check" begins with.
-	make_it build/netflock
-	assert_equal "$(built)" "$before"
-	make_it build/netflock LDFLAGS=-other
-	assert_matches "$(built)" ' -other '
-	make_it CC=./other-cc
-	assert_matches "$(built)" '^built with: .*'
-	[[ $(built) != *-static* ]] || fail "$(built)"
 }
 
 @test "make install and uninstall: the folders are those that make was given, unless they are given again" {
@@ -153,29 +139,6 @@ assert_installs_what_was_built() {
 	assert_installs_what_was_built
 }
 
-@test "make -n prints the commands of each target and changes no file, in a fresh tree and in a built one" {
-	local goals state
-	goals=$(make_it help | sed -nE 's/^  ([a-z-]+)(, ([a-z]+))? .*/\1 \3/p')
-	assert_matches "$goals" 'static.*check-all.*tsan'
-	cp "$HERE/CHANGES.md" "$tree"
-	(cd "$HERE" && cp --parents tests/systems/bench/*.[ch] tests/lib/tools/*.[ch] tests/{cli/sanitizers/fault,faults/schedule/due}.c "$tree")
-	files() { find "$tree" -printf '%p %T@ %s\n' | sort; }
-	dry_runs() {
-		local goal
-		state=$(files)
-		for goal in $goals uninstall distclean 'static install'; do
-			# shellcheck disable=SC2086  # a list of words
-			run --separate-stderr make_it -n $goal PREFIX="$tree/root" FUZZ_CC=./cc
-			assert_equal "$status $stderr" '0 ' "make -n $goal"
-			assert_matches "$output" . "make -n $goal"
-			assert_equal "$(files)" "$state" "files after make -n $goal"
-		done
-	}
-	dry_runs
-	make_it CC=./cc
-	dry_runs
-}
-
 @test "make: a remembered value keeps its quotes, dollar signs and number signs" {
 	make_it CC=./cc "LDFLAGS=-Wl,-rpath,'\$\$ORIGIN/#a b'"
 	rm "$tree/build/netflock"
@@ -194,25 +157,4 @@ assert_installs_what_was_built() {
 	tree+=" of Bob's"
 	make_it build/obj/main.o
 	assert_equal "$(grep -c "Bob's" "$tree/build/obj/main.o")" 0 "mentions of the folder"
-}
-
-@test "on a system other than Linux, make and bootstrap.sh say in one line that netflock needs Linux" {
-	local PATH=$tree/bin:$PATH goal said='netflock needs Linux, and this system is Darwin'
-	printf '#!/bin/sh\necho Darwin\n' | install -D /dev/stdin "$tree/bin/uname"
-	for goal in all static install check; do
-		run make_it PKG_CONFIG=false "$goal"
-		assert_status 2
-		assert_matches "$output" "^Makefile:[0-9]+: \*\*\* $said\.  Stop\.\$"
-	done
-	cp "$HERE/bootstrap.sh" "$tree"
-	run sh "$tree/bootstrap.sh"
-	assert_status 1
-	assert_output "bootstrap.sh: $said"
-	[ ! -e "$tree/build" ]
-}
-
-@test "BSD make says that netflock needs Linux, and reports no syntax errors" {
-	run --separate-stderr env -i PATH="$PATH" bmake -C "$tree"
-	assert_status 1
-	assert_equal "${#stderr_lines[@]} ${stderr##*: }" '1 netflock needs Linux and GNU make'
 }

@@ -39,20 +39,6 @@ make_in() { env -i PATH="$PATH" TZ="${TZ:-UTC}" make -s -C "$@" 3>&- 4>&-; }
 	assert_equal "$(grep -ohE 'netflock[-_][0-9.]+[0-9]' README.md docs/install.md contrib/packages/netflock.rb | cut -c 10- | sort -u)" "$version"
 }
 
-# The relative links of the Markdown files below $1 that lead nowhere.
-dead_links() { find "$1" -name '*.md' -exec python3 "$TESTS/lib/tools/links.py" {} + 2>&1; }
-
-@test "make install: the links of the installed documents work, and uninstall removes only what is ours" {
-	make_in "$HERE" install DESTDIR="$PWD" DOCDIR=/doc B="${NETFLOCK_BUILD:-build}" built=yes
-	assert_equal "$(dead_links doc)" "" "links to files that are not among the Makefile's documents"
-	assert_equal "$(ls doc/docs/internals)" protocol.md "the pages for contributors"
-	rm doc/docs/internals/protocol.md
-	assert_matches "$(dead_links doc)" 'protocol\.md'
-	touch doc/mine
-	make_in "$HERE" uninstall DESTDIR="$PWD" DOCDIR=/doc
-	assert_equal "$(ls doc)" mine
-}
-
 @test "make check-offline: its runs pass with netflock, and fail with another program" {
 	sh "$TESTS/systems/smoke.sh" "$NETFLOCK" 3>&- 4>&-
 	run sh "$TESTS/systems/smoke.sh" true

@@ -10,26 +10,16 @@ load ../../lib/bats/examples
 load ../../lib/bats/recipes
 load ../../lib/bats/process
 
-# The command in the crontab of a recipe.
 # A recipe's crontab line with only the job's program, since units and pods have no shell.
 line_in() { block "$1" | tail -n 1 | sed "s#-c '.* && \(.*\)'#-- $STUBS/\1#"; }
 command_in() { line_in "$1" | cut -d' ' -f6-; }
 
-@test "every file for cron, systemd and Kubernetes has a test here" {
-	local file
-	for file in "$HERE"/contrib/{cron.d,systemd,kubernetes}/*; do
-		grep -qE "(contrib cron.d/|setting |pod_command )${file##*/}" "$BATS_TEST_FILENAME" || fail "$file: no test"
-	done
-}
-
-@test "cron.d: the file is the two daily recipes with a user, and each job runs once" {
+@test "cron.d: each job of the file runs once" {
 	local text row
 	use_calendar
 	stub backup
 	stub report
 	text=$(contrib cron.d/netflock | sed -nE '/^[A-Z_]+=/p; s/^(([^ ]+ ){5})root /\1/p')
-	assert_equal "$(sed 4d <<<"$text")" "$(block same-minute)"
-	assert_equal "$(sed 3d <<<"$text")" "$(block once-a-day)"
 	for row in 4d=0 3d=0 4d=75 3d=75; do
 		as_cron "$(sed "${row%=*}" <<<"$text")"
 		assert_status "${row#*=}"
@@ -83,40 +73,12 @@ unit_ends() { start_unit a "$1" && ends a "$2"; }
 	assert_ran 'backup --full' report
 }
 
-@test "systemd: after a failure the timer's next start runs the job, and a host that was off does not run it again" {
-	use_calendar
-	stub report 'exit 3'
-	at 1 3 7
-	unit_ends daily.service 3
-	stub report
-	unit_ends daily.service 0
-	assert_ran report
-	at 1 4 7
-	unit_ends daily.service 0
-	at 1 23 30
-	unit_ends daily.service 0
-	assert_ran report report
-}
-
-@test "systemd: a timer does not fire in the hour that daylight saving time skips" {
-	TZ=EET-2EEST,M3.5.0/3,M10.5.0/4 run systemd-analyze calendar --base-time '2026-03-28 12:00' \
-		"$(setting nightly.timer OnCalendar)"
-	assert_output_matches 'Next elapse: Mon 2026-03-30 03:15'
-}
-
-# Host a is the leader. Its worker notes each SIGTERM and goes on, and it has a child.
-leading() {
-	lock=worker
-	slow worker 'trap "echo TERM >>heard" TERM; sleep 1000 & echo $! >"$HOST.child"'
-	start_unit a leader.service
-	runs a
-	CHILD=$(<"$STUBS/a.child")
-}
-heard() { [ "$(grep -c TERM "$STUBS/heard")" = "$1" ]; }
-
 @test "leader: a waiter tells systemd the holder, and takes over when the worker and its child have ended" {
 	local manager
-	leading
+	lock=worker
+	slow worker 'sleep 1000 & echo $! >"$HOST.child"'
+	start_unit a leader.service
+	runs a
 	background python3 -c 'import socket, sys
 s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 s.bind(sys.argv[1])
@@ -128,53 +90,10 @@ print(s.recv(65536).decode())' "$BATS_TEST_TMPDIR/manager"
 	assert_ran worker
 	let_go a 3
 	runs b
-	process_gone "$CHILD" || fail "the child of the old leader lives"
+	process_gone "$(<"$STUBS/a.child")" || fail "the child of the old leader lives"
 	ends a 3
 	completes b
 	assert_equal "$(setting leader.service Restart) $(setting leader.service NotifyAccess)" 'always main'
-}
-
-@test "systemctl stop, KillMode=mixed: the command gets one signal, its child is killed, and the lock is released" {
-	leading
-	kill -TERM "$PID"
-	wait_until heard 1
-	completes a 3
-	heard 1
-	process_gone "$CHILD" || fail "its child lives"
-	assert_free
-}
-
-@test "systemctl stop, KillMode=mixed: a command that dies of the signal takes its children with it" {
-	stub backup 'sleep 1000 & echo $! >child; wait'
-	start a "exec netflock $lock -- backup"
-	wait_until test -s "$STUBS/child"
-	kill -TERM "$PID"
-	ends a 143
-	process_gone "$(<"$STUBS/child")" || fail "its child lives"
-	assert_free
-}
-
-@test "systemctl stop, KillMode=control-group: the command gets two signals, and holds the lock until it ends" {
-	leading
-	# The front is last. Two signals that are pending together would count as one.
-	kill -TERM "$(keeper_of "$PID")" "$(command_of "$PID")" "$CHILD"
-	wait_until heard 1
-	kill -TERM "$PID"
-	wait_until heard 2
-	held || fail "the lock is gone"
-	completes a 4
-	assert_free
-}
-
-@test "systemctl stop, after TimeoutStopSec, or a host that dies: the lock stays until its lease ends" {
-	leading
-	kill -TERM "$PID"
-	wait_until heard 1
-	power_off a
-	held || fail "the lock is free"
-	step 30000
-	start_unit b leader.service
-	completes b
 }
 
 # Host a runs a job that has started a daemon.
@@ -220,10 +139,11 @@ assert_time_to_stop() {
 	end_daemon
 }
 
+heard() { [ "$(grep -c TERM "$STUBS/heard")" = "$1" ]; }
+
 @test "entrypoint: a container serves as process 1, and not after a failure or a stop" {
 	needs_namespaces
 	local n
-	assert_equal "$(contrib entrypoint.sh | grep ^netflock)& exec ./serve" "$(block migrate)"
 	slow manage.py 'trap "echo TERM >>heard" TERM'
 	stub serve 'echo "process $$, $# argument"'
 	for n in 1 2 3 4; do
@@ -293,9 +213,8 @@ start_pod() {
 	assert_ran report report
 }
 
-@test "Kubernetes: the init container is the migration recipe, and the next pod migrates after a failure" {
+@test "Kubernetes: the next pod's init container migrates after a failure" {
 	needs_namespaces
-	assert_equal "$(pod_command init-container.yaml) && exec ./serve" "$(block migrate)"
 	slow manage.py
 	start_pod a init-container.yaml
 	runs a

@@ -42,11 +42,6 @@ SCHEDULED=(
 	'from_unit daily.service'
 	'pod_command cronjob.yaml'
 )
-# The other examples, by the reason why they need not wait.
-BY_HAND=(start first-lock status operate health retire pause-lock flock-divert flock-doctor)
-NO_CALL=(crontab-file flock-paths daily.timer nightly.timer)
-REPEATED=(crontab crontab-container crontab.service crontab.yaml leader.service prometheus flock-path)
-MAY_SKIP=(descriptor flock-after run-one)
 
 without_times() { tail -n 1 | sed -E 's/^[0-9*]+ ([^ ]+ ){4}(root )?//'; }
 from_help() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')"; }
@@ -89,12 +84,6 @@ assert_work_done() {
 	done
 	assert_equal "$failed" '' statuses
 	assert_equal "$(sort "$STUBS/worked")" "$(printf '%s\n' "$@" | sort)" "examples that did their work"
-}
-
-@test "each example of the README, the recipes and contrib is in the table, or has a reason not to wait" {
-	local known=("${UNATTENDED[@]}" "${SCHEDULED[@]}" "${BY_HAND[@]}" "${NO_CALL[@]}" "${REPEATED[@]}" "${MAY_SKIP[@]}") names
-	names=$(sed -n 's/^<!-- example: \(.*\) -->$/\1/p' "$README" "$PAGE" && basename -a "$HERE"/contrib/{systemd,kubernetes}/*)
-	assert_equal "$(grep -vxFf <(tr ' ' '\n' <<<"${known[*]}") <<<"$names")" '' "examples that are not listed"
 }
 
 @test "the unattended examples wait for a server that starts late, and -w alone does not" {

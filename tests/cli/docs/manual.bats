@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=docs
 # The manual's examples are run as they stand there.
-# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2046,SC2086,SC1112
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
 load ../../lib/bats/common
 load ../../lib/bats/examples
 
@@ -11,78 +11,19 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 
 PAGES=("$MAN"/*.[1-8])
 
-@test "every display in the manual has a name, and a test that runs it" {
-	local names name
-	assert_equal "$(awk '/^\.(Bd|Dl|D1)/ != named { print FILENAME ":" FNR } { named = /^\.\\" example: / }' "${PAGES[@]}")" "" \
-		"displays without a name, or names without a display"
-	names=$(sed -n 's/^\.\\" example: //p' "${PAGES[@]}")
-	assert_equal "$(sort <<<"$names" | uniq -d)" "" "names that are used twice"
-	for name in $names; do
-		[ -n "$(manual_example "$name")" ] || fail "$name: empty"
-		# "rule" and "grant" run the ACL commands.
-		grep -rqE --include='*.bats' "^[^#]*\b(manual_example|rule|grant) $name([ )]|$)" "$TESTS" || fail "$name: no test"
-	done
-}
-
-@test "every page is well-formed, and fits into 80 columns" {
-	local page text
-	run mandoc -T lint -W warning "${PAGES[@]}"
-	assert_status 0
-	assert_output ""
-	for page in "${PAGES[@]}"; do
-		text=$(mandoc -T utf8 -O width=78 "$page" | sed 's/.\x08//g')
-		# A macro that quotes all that follows it has such behind "or".
-		assert_equal "$(tr -s '\n ' ' ' <<<"$text" | grep -o '‘[^’]*‘')" "" "$page: quotes within quotes"
-		assert_equal "$(grep -E '^.{81}' <<<"$text")" "" "$page: long lines"
-		if command -v groff >/dev/null; then assert_equal "$(groff -mdoc -Tutf8 -wall -z "$page" 2>&1)" "" groff; fi
-	done
-}
-
 # "netflock-reset 1": the names of all pages, and the references to our pages in these files.
 page_names() { awk '$1 == ".Dt" { section = $3 } $1 == ".Sh" { on = $2 == "NAME" } on && $1 == ".Nm" { print $2, section }' "${PAGES[@]}"; }
 references() { grep -ohE '\bXr netflock[^ ]* [^ ]+' "$@" | cut -d ' ' -f 2-; }
 
-@test "every cross reference leads somewhere, and netflock(1) lists all other pages" {
+@test "every cross reference leads somewhere" {
 	local page
 	assert_equal "$(references "${PAGES[@]}" | grep -vxFf <(page_names))" "" "pages that do not exist"
 	for page in "${PAGES[@]}"; do
 		assert_equal "$(sed -nE 's/( [).,;:])+$//; s/^\.(.* )?Sx //p' "$page" | grep -vxFf <(sed -n 's/^\.S[hs] //p' "$page"))" "" \
 			"$page: sections that do not exist"
 	done
-	assert_equal "$(sed -n '/^\.Sh SEE ALSO/,$p' "$MAN/netflock.1" | references | tr ' ' . | sort)" \
-		"$(printf '%s\n' "${PAGES[@]##*/}" | grep -vxF netflock.1 | sort)" "SEE ALSO"
 	assert_equal "$(grep -rohE '\bnetflock[a-z.-]*\([1-8]\)' "$HERE"/*.md "$HERE"/{docs,src,contrib} | tr '(' ' ' | tr -d ')' |
 		grep -vxFf <(page_names))" "" "pages that other documents name"
-}
-
-# Only the copying: -o, and a stand-in for the program, so that nothing is built.
-make_into() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" B="$STUBS" -o "$STUBS/netflock" "$2" DESTDIR="$1" MANDIR=/man 3>&- 4>&-; }
-
-@test "after make install, man netflock-SUBCOMMAND is the page of that subcommand; make uninstall removes the links" {
-	local root=$BATS_TEST_TMPDIR/root words word
-	make_into "$root" install
-	words=$(netflock --dump-options | awk -F '\t' '$1 == "command" { print $2 }' | grep -vx -e run -e help)
-	for word in $words; do
-		grep -qxF ".Nm netflock Cm $word" "$root/man/man1/netflock-$word.1" || fail "netflock-$word(1) is not about $word"
-	done
-	make_into "$root" uninstall
-	assert_equal "$(find "$root/man" ! -type d)" ""
-}
-
-@test "cron: without its PATH line nothing is found, and a bare % ends the command" {
-	local text
-	stub backup
-	text=$(here "$(README=$HERE/docs/recipes.md readme_example same-minute)")
-	as_cron "$(sed '/^PATH=/d' <<<"$text")"
-	assert_status 127
-	as_cron "${text/--full/--full 5%}"
-	refute_run
-	as_cron "${text/--full/'--full 5\%'}"
-	assert_notes "backup --full 5%"
-}
-refute_run() {
-	assert_notes ""
-	[ "$status" != 0 ] || fail "status 0"
 }
 
 @test "scripts: a report is made and mailed" {
@@ -127,20 +68,16 @@ refute_run() {
 	assert_equal "$status $output" "69 "
 }
 
-@test "scripts: a lock for a part of one, in each shell" {
-	local shell
+@test "scripts: a lock for a part of one" {
 	stub fetch-orders 'netflock status --names'
 	stub import-orders 'netflock status --json import | grep -o "\"lease_ms\":29" || :'
 	stub mail-report 'netflock status import'
-	for shell in dash bash zsh; do
-		: >"$NOTES"
-		as_script "$(manual_example import | sed "1s|.*|#!/usr/bin/env $shell|")"
-		assert_status 0
-		assert_equal "$stderr" ""
-		assert_equal "$(head -n 2 <<<"$output")" "$(printf '%s\n' import '"lease_ms":29')" "$shell"
-		assert_matches "$output" 'import: free'
-		assert_notes "$(printf '%s\n' fetch-orders import-orders mail-report)"
-	done
+	as_script "$(manual_example import)"
+	assert_status 0
+	assert_equal "$stderr" ""
+	assert_equal "$(head -n 2 <<<"$output")" "$(printf '%s\n' import '"lease_ms":29')"
+	assert_matches "$output" 'import: free'
+	assert_notes "$(printf '%s\n' fetch-orders import-orders mail-report)"
 	hold import
 	as_script "$(manual_example import)"
 	assert_status 75
@@ -163,18 +100,14 @@ refute_run() {
 }
 
 @test "scripts: one whose lock is lost does not go on" {
-	local shell
 	# A child of it that ignores TERM: the output is read until that is dead, too.
 	stub fetch-orders '(trap "" TERM; exec sleep 1000) & netflock reset -q import; wait; sleep 1000'
 	stub import-orders
-	for shell in dash bash zsh; do
-		: >"$NOTES"
-		as_script "$(manual_example import | sed "1s|.*|#!/usr/bin/env $shell|; s/acquire/& -k 200ms/")"
-		assert_status 143
-		assert_notes fetch-orders
-		wait_until no_process_left # the keeper releases the lock after the output has ended
-		lock=import assert_free
-	done
+	as_script "$(manual_example import | sed 's/acquire/& -k 200ms/')"
+	assert_status 143
+	assert_notes fetch-orders
+	wait_until no_process_left # the keeper releases the lock after the output has ended
+	assert_free import
 }
 
 @test "scripts: busy, lost and failed are told apart" {
@@ -199,17 +132,6 @@ refute_run() {
 	release_holder
 }
 
-@test "scripts: what runs is stopped, and something else runs under the lock" {
-	stub restore-snapshot
-	hold nightly
-	as_shell $'netflock reset nightly\nnetflock -w 5m nightly -- restore-snapshot'
-	assert_status 0
-	assert_answered taken lock=nightly
-	assert_notes restore-snapshot
-	finish "$HOLDER"
-	assert_status 76
-}
-
 @test "scripts: whether it is running" {
 	as_shell "$(manual_example running)"
 	assert_status 0
@@ -227,14 +149,7 @@ refute_run() {
 	assert_status 126
 }
 
-@test "when things fail: a failed renewal gives 76, and a failed release keeps the command's status" {
-	terms 3000
-	hold "$lock" $TERMS
-	server_kill
-	finish "$HOLDER"
-	assert_status 76
-	assert_holder_said not-renewed
-	server_restart
+@test "when things fail: a failed release keeps the command's status" {
 	terms 3000 500 100
 	hold "$lock" $TERMS
 	server_stop

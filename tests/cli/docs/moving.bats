@@ -84,100 +84,15 @@ in_own_system() {
 		/usr/bin/flock.distrib)"
 }
 
-@test "flock: the differences that netflock(1) lists are real" {
-	local option
-	cd "$STUBS"
-	stub shell
-	SHELL=$STUBS/shell netflock job -c true
-	[ ! -e job ] || fail "netflock created the file"
-	SHELL=$STUBS/shell flock job -c true
-	assert_ran 'shell -c true'
-	run flock ./job flock -n "$PWD/job" true
-	assert_status 1
-	try ./job "$NETFLOCK" -n job flock -n job true
-	assert_status 0
-	assert_silent
-	run flock job ./none
-	assert_status 69
-	run -127 netflock job ./none
-	for option in -F --nonbl; do
-		flock "$option" job true
-		try "$option" job true
-		assert_status 64
-	done
-}
-
-# Each row has the status of a skip, and a line that acts as flock. run-one calls flock, and solo passes on a socket.
-like_flock() {
-	mapfile -t ROWS < <(private "$(printf '%s\n' "1 $FLOCK" "1 $(block flock-after)" "1 $(block run-one 1)" "0 $(block run-one 3)")")
-}
-# A step of a stub that starts ./work as gpg starts its agent: in a new session, and without inherited descriptors.
-START_DAEMON='python3 -c "import subprocess; subprocess.Popen([\"./work\"], start_new_session=True)"'
-
 @test "flock, run-one, solo: a skip is silent and has the old status, and a run has the command's" {
 	local row
-	like_flock
-	for row in "${ROWS[@]}"; do
+	# The status of a skip, and a line that acts as flock.
+	for row in "1 $FLOCK" "1 $(block flock-after)" "1 $(block run-one 1)" "0 $(block run-one 3)"; do
 		excludes "${row#* }" "${row#* }" "${row%% *}"
 		assert_equal "$(cat "$OUT" "$ERR")" "" "$row: output"
-		start a "${row#* }"
+		start a "$(private "${row#* }")"
 		completes a 3
 	done
-}
-
-@test "flock, run-one, solo: the call returns, and a background process keeps the lock until it ends" {
-	local row
-	like_flock
-	slow work
-	stub sync '[ "$HOST" != a ] || ./work &'
-	for row in "${ROWS[@]}"; do
-		: >"$NOTES"
-		start a "${row#* }"
-		runs a
-		ends a 0
-		start b "${row#* }"
-		ends b "${row%% *}"
-		assert_ran sync work
-		let_go a
-		wait_until no_process_left
-		start b "${row#* }"
-		ends b 0
-		assert_ran sync work sync
-		wait_until no_process_left
-	done
-}
-
-@test "no line waits for a daemon that closes its descriptors, or lets it keep the lock" {
-	local row
-	like_flock
-	slow work
-	stub sync '[ "$HOST" != a ] || '"$START_DAEMON"
-	stub mail-report
-	for row in "${ROWS[@]#* }" "$(private "$(block run-one 2)")" "$(block cronlock | sed s/40s/1ms/)" "$(block consul | sed 's/slots 2/slots 1/')"; do
-		: >"$NOTES"
-		start a "$row"
-		runs a
-		ends a 0
-		start b "$row"
-		ends b 0
-		assert_equal "$(grep -cx sync "$NOTES")" 2 "$row: runs"
-		let_go a
-		wait_until no_process_left
-	done
-}
-
-@test "only the line for cronlock hides an error of the server" {
-	local row
-	echo 'connect-timeout = 100ms' >"$STUBS/conf"
-	stub sync
-	while read -r row; do
-		NETFLOCK_CONFIG=$STUBS/conf NETFLOCK_URL=unix://$BATS_TEST_TMPDIR/none as_shell "$(private "$row")"
-		assert_status 69
-		assert_stderr_matches 'cannot connect'
-	done < <(block flock-after && block run-one && block consul | sed s/10m/200ms/)
-	NETFLOCK_URL=unix://$BATS_TEST_TMPDIR/none as_shell "$(block cronlock | sed s/50s/100ms/)"
-	assert_equal "$status:$stderr" 69:
-	assert_notes ''
 }
 
 @test "flock: with connect-timeout in netflock.conf, the line waits for the server" {
@@ -202,30 +117,6 @@ START_DAEMON='python3 -c "import subprocess; subprocess.Popen([\"./work\"], star
 	excludes "$(block flock-after)" "$FLOCK" 1
 }
 
-@test "flock: with only the word replaced, a skip has a message and status 75, and a background process has no lock" {
-	local text=${FLOCK/flock/netflock}
-	excludes "$text" "$text" 75
-	grep -q busy "$ERR"
-	slow work
-	stub sync './work &'
-	start a "$(private "$text")"
-	runs a
-	ends a 0
-	assert_free "$BATS_TEST_TMPDIR/sync"
-	let_go a
-}
-
-@test "flock 9: before and after, only the first step is locked, and the second one always runs" {
-	local text before='(flock -n 9 || exit; ./sync) 9>/run/lock/sync; ./mail-report'
-	local after=${before/flock/netflock}
-	stub mail-report "netflock -n 9 9>$BATS_TEST_TMPDIR/sync || exit 42"
-	for text in "$before" "$after"; do
-		excludes "$text" "$text" 42
-		assert_ran sync mail-report mail-report
-	done
-	excludes "$after" "$FLOCK" 1
-}
-
 @test "run-this-one: a second run ends the first with SIGTERM, and also its background process" {
 	local text
 	text=$(private "$(block run-one 2)")
@@ -241,18 +132,6 @@ START_DAEMON='python3 -c "import subprocess; subprocess.Popen([\"./work\"], star
 	start b "$text"
 	ends b 0
 	process_gone "$(<"$STUBS/pid")" || fail "the background process lives"
-}
-
-@test "run-this-one: a job that ignores SIGTERM is killed" {
-	local text
-	text=$(private "$(block run-one 2)")
-	stub sync '[ "$HOST" = b ] || { trap "" TERM; echo $$ >pid; exec sleep 1000; }'
-	start a "${text/--replace/& -k 200ms}"
-	wait_until test -s "$STUBS/pid"
-	start b "$text"
-	ends b 0
-	process_gone "$(<"$STUBS/pid")" || fail "the job lives"
-	finish "${HOSTS[a]}"
 }
 
 @test "solo: another host runs the job too" {

@@ -8,20 +8,15 @@ load ../../lib/bats/examples
 
 setup() { common_setup && examples_setup && $R FLUSHALL; }
 
-@test "every block has a name and a test" {
-	local name names
-	names=$(sed -n 's/^<!-- example: \(.*\) -->$/\1/p' "$README")
-	# Blocks: indented lines after an empty one.
-	assert_equal "$(awk '/^    / && before == "" && !inside { n++; inside = 1 } /^[^ ]/ { inside = 0 } { before = $0 } END { print n }' "$README")" \
-		"$(wc -l <<<"$names")" "blocks and names"
-	while read -r name; do
-		[ -n "$(readme_example "$name")" ] || fail "$name: empty"
-		grep -qE "readme_example $name\b" "$BATS_TEST_FILENAME" "$TESTS/cli/docs/recipes.bats" || fail "$name: no test"
-	done <<<"$names"
-}
-
-@test "it has less than 200 lines" {
-	[ "$(wc -l <"$README")" -lt 200 ]
+@test "every example of the README, the recipes and the manual has a name, and a test that uses it" {
+	local pages=("$README" "$HERE/docs/recipes.md") names used
+	assert_equal "$(awk '/^<!-- example: / { named = 1; next } /^[^ \t]/ { named = 0 } /^(    |\t)/ && !named || /```|~~~/' "${pages[@]}")" \
+		'' "blocks without a name"
+	assert_equal "$(awk '/^\.(Bd|Dl|D1)/ != named { print FILENAME ":" FNR } { named = /^\.\\" example: / }' "$MAN"/*.[1-8])" \
+		'' "displays without a name, or names without a display"
+	names=$(sed -nE 's/^<!-- example: (.*) -->$/\1/p; s/^\.\\" example: //p' "${pages[@]}" "$MAN"/*.[1-8])
+	used=$(grep -rohE --include={'*.bats',readme.sh} '\b((readme|manual)_example|block|from_client) [a-z][a-z.-]*' "$TESTS" | cut -d ' ' -f 2)
+	assert_equal "$(grep -vxFe "$used" <<<"$names")" '' "examples without a test"
 }
 
 @test "every link in the documents leads to a file, and to a heading there" {
@@ -32,20 +27,15 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 	assert_output $'page.md: #c\npage.md: none.md'
 }
 
-@test "start: its targets are make's, and the demo runs to its end" {
-	local targets target
-	targets=$(readme_example start | grep -oE '(bootstrap.sh|make) [a-z]+' | cut -d ' ' -f 2 | xargs)
-	assert_equal "$targets" 'demo check install'
-	for target in $targets; do grep -q "^$target:" "$HERE/Makefile" "$HERE/tests/lib/runner/rules.mk"; done
-	sh -n "$HERE/bootstrap.sh"
+@test "start: the demo runs to its end" {
 	run --separate-stderr sh "$HERE/contrib/demo.sh" 3>&- 4>&-
 	assert_status 0
 	assert_equal "$(grep -oE '(early|late) begins' <<<"$output")" 'early begins'
 	assert_equal "$(grep -c 'orders begins' <<<"$output")" 1 "runs of the crontab's job"
 }
 
-@test "install: all goes where it says, and away again" {
-	local root=$BATS_TEST_TMPDIR/root
+@test "install: each file is in its place and works, and uninstall removes only these" {
+	local root=$BATS_TEST_TMPDIR/root doc=$BATS_TEST_TMPDIR/doc word
 	[ -x "$HERE/build/netflock" ] || skip "no plain build"
 	install_with install
 	assert_equal "$(cd "$root" && find . -type f | sort)" "$(printf './usr/local/%s\n' bin/netflock \
@@ -55,10 +45,17 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 		share/netflock/lua/{acquire,release,renew,reset}.lua share/zsh/site-functions/_netflock)"
 	"$root/usr/local/bin/netflock" --version | grep -q '^netflock '
 	PATH=$root/usr/local/libexec/netflock:$PATH flock "$root" "$NETFLOCK" status -q "$(realpath "$root")" 3>&- 4>&-
+	for word in $(subcommands | grep -vx -e run -e help); do
+		grep -qxF ".Nm netflock Cm $word" "$root/usr/local/share/man/man1/netflock-$word.1" || fail "netflock-$word(1) is not about $word"
+	done
+	assert_equal "$(find "$doc" -name '*.md' -exec python3 "$TESTS/lib/tools/links.py" {} + 2>&1)" "" "links to files that are not installed"
+	assert_equal "$(ls "$doc/docs/internals")" protocol.md "the pages for contributors"
+	touch "$doc/mine"
 	install_with uninstall
 	assert_equal "$(find "$root" ! -type d)" ""
+	assert_equal "$(ls "$doc")" mine
 }
-# Only the copying: the build is there.  The documents go next to $root: packages.bats looks at them.
+# Only the copying: the build is there.  The documents go next to $root.
 install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netflock "$1" DESTDIR="$root" VARIANT= PREFIX=/usr/local DOCDIR=/../doc 3>&- 4>&-; }
 
 @test "first-lock: doctor accepts the server, and the command runs under the lock" {

@@ -576,19 +576,26 @@ TEST(a_report_has_each_fact_under_its_key)
 
 TEST(only_failures_that_nobody_has_reported_are_left_to_the_caller)
 {
-	static const bool reported[] = { [PLAN_ENDED] = true,
-		[PLAN_TIMED_OUT] = true,
-		[PLAN_LOST_LOCK] = true,
-		[PLAN_FAILED] = false };
+	static const struct {
+		const char *outcome;
+		bool reported;
+	} rows[] = {
+		[PLAN_ENDED] = { .outcome = "ended", .reported = true },
+		[PLAN_NOT_STARTED] = { .outcome = "not_started" },
+		[PLAN_TIMED_OUT] = { .outcome = "timed_out", .reported = true },
+		[PLAN_LOST_LOCK] = { .outcome = "lost", .reported = true },
+		[PLAN_FAILED] = { .outcome = "failed" },
+	};
 	struct report r = { .job = &t.job };
 
-	for (enum plan_outcome o = 0; o < COUNT(reported); o++) {
+	for (enum plan_outcome o = 0; o < COUNT(rows); o++) {
 		const struct front_result result = {
 			.verdict = { .outcome = o,
 			    .tolerated = o == PLAN_ENDED }
 		};
 
-		assert_int_equal(report_ended(&r, &result), reported[o]);
+		assert_int_equal(report_ended(&r, &result), rows[o].reported);
+		assert_string_equal(r.outcome, rows[o].outcome);
 		assert_int_equal(r.tolerated, o == PLAN_ENDED);
 		assert_ptr_equal(
 		    r.message, o == PLAN_ENDED ? NULL : result.failure.text);

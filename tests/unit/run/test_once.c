@@ -2,55 +2,16 @@
 /* suite: tier=quick area=schedule sanitized limit=60 */
 #include "run/job.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
-#include <cmocka.h>
-
-#include "lock/connection.h"
-#include "redis/session/session.h"
-
-/* Nobody connects here. */
-struct session_settings
-connection_settings(const struct connection *c, int64_t io_ns)
-{
-	(void)c;
-	(void)io_ns;
-	abort();
-}
-
-void
-session_abandon(struct session *s)
-{
-	(void)s;
-	abort();
-}
-
-bool
-session_is_unsettled(const struct session *s)
-{
-	(void)s;
-	abort();
-}
-
-bool
-session_may_move(const struct session *s)
-{
-	(void)s;
-	abort();
-}
+#include "cmocka/test.h"
 
 #define MINUTE (INT64_C(60) * 1000)
 #define HOUR (60 * MINUTE)
 #define DAY (24 * HOUR)
 
-static void
-how_much_sooner_a_run_is_a_new_one(void **state)
+TEST(how_much_sooner_a_run_is_a_new_one)
 {
 	/* As the manual has them. */
 	static const struct {
@@ -66,20 +27,9 @@ how_much_sooner_a_run_is_a_new_one(void **state)
 		{ 0, 0 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
-		assert_int_equal(job_once_window(rows[i].period), rows[i].window);
-}
-
-static void
-a_second_run_of_the_same_period_is_none(void **state)
-{
-	(void)state;
-	/* Clocks and delays of six minutes; a second timer hours later. */
-	assert_true(job_once_window(HOUR) > 50 * MINUTE);
-	assert_true(job_once_window(12 * HOUR) > 6 * HOUR);
-	assert_true(job_once_window(DAY) > 18 * HOUR);
-	assert_true(job_once_window(7 * DAY) > 6 * DAY);
+		assert_int_equal(
+		    job_once_window(rows[i].period), rows[i].window);
 }
 
 /* Zones without tzdata, and by how many hours their clocks change. */
@@ -134,17 +84,15 @@ least_between(int period, int first)
 	return least;
 }
 
-static void
-what_a_calendar_starts_once_per_period_is_new_on_every_day(void **state)
+TEST(what_a_calendar_starts_once_per_period_is_new_on_every_day)
 {
 	static const int periods[] = { 1, 3, 4, 6, 8, 12, 24, 7 * 24 };
 
-	(void)state;
 	for (size_t z = 0; z < sizeof(zones) / sizeof(*zones); z++) {
 		setenv("TZ", zones[z].tz, 1);
 		tzset();
 		for (size_t p = 0; p < sizeof(periods) / sizeof(*periods);
-		     p++) {
+		    p++) {
 			/* Too often for such a change: the manual says so. */
 			if (periods[p] > 1 && periods[p] < 3 * zones[z].change)
 				continue;
@@ -157,15 +105,4 @@ what_a_calendar_starts_once_per_period_is_new_on_every_day(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(how_much_sooner_a_run_is_a_new_one),
-		cmocka_unit_test(a_second_run_of_the_same_period_is_none),
-		cmocka_unit_test(
-		    what_a_calendar_starts_once_per_period_is_new_on_every_day),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -617,11 +617,12 @@ TEST(a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it)
 {
 	struct page_message m;
 
-	for (int i = 0; i < 4; i++) {
+	for (int i = 0; i < 5; i++) {
 		keeper_in(PLAN_RUNNING, command);
 		t.work.denied = i != 1;
 		t.policy.warn_only = i == 2;
 		t.policy.advisory = i == 3;
+		t.policy.losable = i != 4;
 		clock_now = WARM;
 		receive(LOOP_TIMER, POLLIN);
 		receive(LOOP_TIMER, POLLIN);

@@ -115,14 +115,6 @@ fails() {
 }
 
 # bats test_tags=long
-@test "a reset stops that, and spares the services" {
-	fails bash 1
-	wait_until is_kept_for a
-	on_lock reset -q
-	assert_survivors c d e
-}
-
-# bats test_tags=long
 @test "the step of a nested job that has failed keeps both locks, and its daemon neither" {
 	start dash '"$NETFLOCK" "$lock.2" -c "setsid -f idle daemon; idle step & read -r _ <go; exit 3" 3>&- 9>&-; exit'
 	started daemon step

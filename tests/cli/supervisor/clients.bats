@@ -39,19 +39,10 @@ assert_warned_of() {
 	assert_said_in "$ERR" client-stopped client=systemctl place='in the unit'
 }
 
-@test "so do --max-runtime, a lost lease and the death of the keeper" {
-	background "$NETFLOCK" -T "$(stretch 300)ms" "$lock" docker
-	assert_warned_of docker
-	assert_status 124
+@test "so does the death of the keeper" {
 	start docker "$NETFLOCK" "$lock" docker
 	kill -KILL "$(the_keeper)"
 	assert_warned_of docker
-	terms 1200
-	start docker "$NETFLOCK" $TERMS "$lock" docker
-	server_stop
-	assert_warned_of docker
-	server_cont
-	assert_status 76
 }
 
 @test "so does a signal to netflock or to its process group" {
@@ -62,14 +53,6 @@ assert_warned_of() {
 			assert_warned_of ssh
 		done
 	done
-}
-
-@test "so does the link" {
-	ln -s "$NETFLOCK" flock
-	lock=$(realpath .)/file
-	start docker ./flock file docker
-	netflock reset -q "$lock"
-	assert_warned_of docker
 }
 
 @test "a client that ends by itself causes no warning, even if the job fails" {

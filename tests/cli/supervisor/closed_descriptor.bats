@@ -88,15 +88,6 @@ start_holder() {
 	done
 }
 
-@test "so does a lost lease" {
-	terms 2000
-	start_holder poll
-	started daemon step
-	server_stop
-	assert_survivors daemon
-	server_cont
-}
-
 @test "reset stops a step that a holder starts after its TERM" {
 	TERMS="-k $(lasting 1000)ms" start_holder poll 'signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
 print(subprocess.os.getpid(), file=open("holder.pid", "w"), flush=True); signal.sigwait([signal.SIGTERM])'

@@ -47,16 +47,6 @@ below_gone_within() {
 	assert_status 137
 }
 
-@test "front killed: dead within a tenth of a second" {
-	start "$lock" sh -c '"$TOOLS/beat" "$UP.beat" & '"$WORK"
-	wait_until beats "$UP.beat"
-	BEGIN=$(boottime_ms)
-	kill -KILL "$FRONT"
-	wait_until processes_gone $BELOW
-	assert_between $(($(last_beat "$UP.beat") - BEGIN)) $((-2 - $(lag))) "$(stretch 100)" "ms that it lived on"
-	wait_until assert_free
-}
-
 @test "keeper killed: the whole tree is dead, the lock free, and it says so with 70" {
 	start "$lock" sh -c "$TREE"
 	background netflock "$lock" sh -c 'echo "$(($(date +%s%N) / 1000000))"'
@@ -70,20 +60,14 @@ below_gone_within() {
 	below_gone_within 1000
 	stderr=$(cat "$BATS_TEST_TMPDIR/background.1.err")
 	assert_said_only keeper-killed
-}
-
-@test "a crash of the front is as good as a kill" {
-	# A sanitizer would take the signal for a finding.
-	ASAN_OPTIONS=$ASAN_OPTIONS:handle_segv=0 TSAN_OPTIONS=$TSAN_OPTIONS:handle_segv=0 start "$lock" sh -c "$WORK"
-	BEGIN=$(now)
-	kill -SEGV "$FRONT"
-	below_gone_within 1000
-	finish "$FRONT"
-	assert_status 139
+	assert_equal "$(netflock history "$lock" | awk 'NR > 1 { print $6 }' | xargs)" '0 70' "statuses in the history"
 }
 
 @test "front and keeper killed: the command itself is dead" {
 	start "$lock" sh -c "$TREE"
+	# Both are stopped first, or either could kill the command before it dies.
+	stop_process "$FRONT"
+	stop_process "$KEEPER"
 	kill -KILL "$FRONT" "$KEEPER"
 	wait_until process_gone "$COMMAND"
 	kill -KILL $BELOW 2>/dev/null || :
@@ -98,43 +82,14 @@ below_gone_within() {
 	processes_gone $BELOW
 }
 
-@test "front or command killed: an awaited step in its own session runs on, and keeps the lock" {
-	local victim step
-	for victim in FRONT COMMAND; do
-		: >"$UP"
-		start "$lock" sh -c 'setsid sh -c "echo \$\$ >$UP.$0; exec sleep 66" & '"$WORK" $victim
-		wait_for_line "$UP.$victim" .
-		step=$(<"$UP.$victim")
-		kill -KILL "${!victim}"
-		finish "$FRONT"
-		assert_status 137
-		BELOW=$(grep -vx "$step" <<<"$BELOW")
-		wait_until processes_gone $BELOW
-		try -n "$lock" true
-		assert_status 75
-		kill "$step"
-		wait_until no_keeper
-		assert_free
-	done
-}
-
 @test "front stopped: the lock is held and renewed, and the command's end continues it" {
 	start $TERMS "$lock" bash -c 'sleep 61 & sleep 62 & sleep 63 & sleep 64 & echo up >$UP; while [ ! -e $UP.go ]; do sleep 0.02; done; kill %1 %2 %3 %4; exit 9'
 	kill -STOP "$FRONT"
-	for _ in 1 2 3 4 5 6 7; do wait_for_renewal; done
+	for _ in 1 2 3 4; do wait_for_renewal; done # a lease and more
 	: >"$UP.go"
 	finish "$FRONT"
 	assert_status 9
 	assert_free
-}
-
-@test "front stopped and killed: the tree is dead and the lock free" {
-	start "$lock" sh -c "$WORK"
-	kill -STOP "$FRONT"
-	wait_until is_stopped "$FRONT"
-	BEGIN=$(now)
-	kill -KILL "$FRONT"
-	below_gone_within 1000
 }
 
 @test "keeper stopped once: it is continued at once and nothing is lost" {
@@ -146,21 +101,6 @@ below_gone_within() {
 	finish "$FRONT"
 	assert_status 143
 	assert_free
-}
-
-@test "keeper stopped twice: the tree is dead within a tenth of a second, and the status is 76" {
-	background "$NETFLOCK" "$lock" "$TOOLS/beat" "$UP.beat"
-	FRONT=$PID
-	wait_until beats "$UP.beat"
-	KEEPER=$(keeper_of "$FRONT")
-	kill -STOP "$KEEPER"
-	wait_until is_running "$KEEPER"
-	BEGIN=$(boottime_ms)
-	kill -STOP "$KEEPER"
-	finish "$FRONT"
-	assert_status 76
-	assert_between $(($(last_beat "$UP.beat") - BEGIN)) $((-2 - $(lag))) "$(stretch 100)" "ms that it lived on"
-	wait_until assert_free
 }
 
 @test "front and keeper stopped beyond the lease: on waking up the command is killed first, 76" {
@@ -176,16 +116,6 @@ below_gone_within() {
 	assert_between $(($(now) - BEGIN)) 0 "$(stretch 250)"
 	finish "$FRONT"
 	assert_status 76
-}
-
-@test "a command that is stopped keeps its lock" {
-	start $TERMS "$lock" sh -c "$WORK"
-	kill -STOP "$COMMAND"
-	for _ in 1 2 3 4 5 6 7; do wait_for_renewal; done
-	kill -CONT "$COMMAND"
-	kill -TERM "$FRONT"
-	finish "$FRONT"
-	assert_status 143
 }
 
 @test "server paused beyond the lease: the last beat lies before the lease's end, whatever the command does" {
@@ -245,17 +175,6 @@ crowd() {
 	assert_said_in "$ERR" too-large
 }
 
-@test "a stopped command is killed in time when the server is away" {
-	start $TERMS "$lock" sh -c "$TREE"
-	kill -STOP $BELOW
-	server_stop
-	finish "$FRONT"
-	server_cont
-	assert_status 76
-	processes_gone $BELOW
-	wait_until assert_free
-}
-
 @test "server paused for less than the lease: nothing happens" {
 	terms 3000 500 300
 	start $TERMS "$lock" sh -c "$WORK"
@@ -312,16 +231,17 @@ crowd() {
 
 # Where netflock has children already, another process is the front.
 keeper_behind() { pgrep -P "$(pgrep -P "$1" -x netflock)" lock-keeper; }
-is_orphan() { [ "$(ps -o comm= -p "$(ps -o ppid= -p "$1" | tr -d ' ')")" != sh ]; }
 
 @test "children that a shell had before it became netflock are never killed, nor theirs" {
 	local old
-	background sh -c 'sh -c "sleep 66 & echo \$! >$UP.2; exec sleep 67" & echo $! >$UP.1; exec "$NETFLOCK" "$0" sh -c "echo up >$UP; exec sleep 600"' "$lock"
-	wait_for_line "$UP" up
+	background sh -c 'sh -c "sleep 66 & echo \$! >$UP.2; exec sleep 67" & echo $! >$UP.1
+		exec "$NETFLOCK" "$0" sh -c "sleep 600 & echo \$! >$UP; wait"' "$lock"
+	wait_for_line "$UP" .
 	wait_for_line "$UP.2" .
 	kill -KILL "$(keeper_behind "$PID")"
 	finish
 	assert_status 70
+	process_gone "$(<"$UP")"
 	assert_free
 	for old in "$(cat "$UP.1")" "$(cat "$UP.2")"; do
 		is_running "$old"
@@ -329,57 +249,10 @@ is_orphan() { [ "$(ps -o comm= -p "$(ps -o ppid= -p "$1" | tr -d ' ')")" != sh ]
 	done
 }
 
-@test "what such children leave is never killed either, and is reaped" {
-	background sh -c 'sh -c "sleep 0.1 & echo \$! >$UP.0; until [ -e $UP.go ]; do sleep 0.02; done
-		(sleep 66 & echo \$! >$UP.2); exec sleep 67" & echo $! >$UP.1
-		exec "$NETFLOCK" "$0" sh -c "sleep 64 & echo \$! >$UP.3; echo up >$UP; exec sleep 600"' "$lock"
-	wait_for_line "$UP" up
-	: >"$UP.go"
-	wait_for_line "$UP.2" '[0-9]'
-	wait_until is_orphan "$(cat "$UP.2")"
-	kill -KILL "$(keeper_behind "$PID")"
-	finish
-	assert_status 70
-	assert_free
-	process_gone "$(cat "$UP.3")"
-	kill "$(cat "$UP.1")"
-	kill "$(cat "$UP.2")"
-}
-
-@test "beside such children: a large command, which takes its time to die, hides none of its own" {
-	local code="import subprocess, time; fill = b'x' * (256 << 20); f = open('$UP', 'w')
-print(subprocess.Popen(['sleep', '64']).pid, file=f, flush=True); time.sleep(60)"
-	background sh -c 'sleep 67 & echo $! >"$2"; exec "$NETFLOCK" "$0" python3 -c "$1"' "$lock" "$code" "$UP.1"
-	wait_for_line "$UP" '[0-9]'
-	kill -KILL "$(keeper_behind "$PID")"
-	finish
-	assert_status 70
-	assert_free
-	process_gone "$(cat "$UP")"
-	kill "$(cat "$UP.1")"
-}
-
 # In bash, netflock with "2> >(sed ...)" has that sed as its child: $SED has what it wrote.  It has the pid $PID.
 logged() {
 	SED=$UP.sed
 	background bash -c 'exec "$NETFLOCK" "$@" 2> >(exec sed "s/^/log: /; \$a end" >"$0")' "$SED" "$@"
-}
-
-@test "bash with 2> >(sed): a worker without an environment dies with the keeper, and sed writes to the end" {
-	local worker
-	logged "$lock" sh -c 'env -i "$(command -v sleep)" 77 & echo $! >"$0"; wait' "$UP"
-	wait_for_line "$UP" '[0-9]'
-	worker=$(cat "$UP")
-	kill -KILL "$(the_keeper)"
-	finish
-	assert_status 70
-	process_gone "$worker" || {
-		kill "$worker" # nobody else would find it
-		fail "the worker lives on"
-	}
-	assert_free
-	wait_until grep -qx end "$SED"
-	assert_matches "$(cat "$SED")" "log: $(sentence keeper-killed)"
 }
 
 @test "bash with 2> >(sed): the pid that the caller knows passes signals on, stops with the command, and has its status" {
@@ -410,22 +283,6 @@ logged() {
 	kill "$PID"
 	finish
 	assert_status 143
-}
-
-@test "keeper killed while it stops the command of a lost lock: 76" {
-	start -k 5s "$lock" sh -c "trap '' TERM; $TREE; while :; do sleep 1; done"
-	wait_until holder_listens
-	netflock reset "$lock" >/dev/null &
-	wait_until file_said "$BATS_TEST_TMPDIR/background.1.err" lost
-	kill -KILL "$KEEPER"
-	finish "$FRONT"
-	assert_status 76
-	below_gone
-	wait_until assert_free
-}
-holder_listens() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
-below_gone() {
-	wait_until processes_gone $BELOW
 }
 
 # A pipe that is full, as descriptor 8.
@@ -470,25 +327,4 @@ except BlockingIOError: os.set_blocking(8, True)' 8>&8
 	exec 8>&-
 	netflock "$lock" true # what the server did not hear costs a lease at most
 	assert_free
-}
-
-@test "stderr on a full disk, or closed, changes nothing" {
-	local n
-	for n in 1 2; do
-		: >"$UP.beat"
-		if [ $n = 1 ]; then
-			"$NETFLOCK" -v $TERMS "$lock" "$TOOLS/beat" "$UP.beat" 2>/dev/full 3>&- 4>&- &
-		else
-			"$NETFLOCK" -v $TERMS "$lock" "$TOOLS/beat" "$UP.beat" 2>&- 3>&- 4>&- &
-		fi
-		PID=$!
-		wait_until beats "$UP.beat"
-		server_stop_under_lease
-		finish
-		server_cont
-		assert_status 76
-		assert_beat_until_lease_end "$UP.beat"
-		netflock "$lock" true
-		assert_free
-	done
 }

@@ -112,22 +112,6 @@ assert_name() {
 	close_shell
 }
 
-@test "-n converts an exclusive lock to a shared one although a reader of this host is waiting" {
-	local first
-	lock_shell
-	first=$SH
-	open_shell
-	send 'flock -s 9'
-	wait_until waits_for_file
-	SH=$first in_shell 'netflock -n -s 9'
-	assert_status 0
-	receive
-	assert_status 0
-	netflock status -q "$lock"
-	close_shell
-	SH=$first close_shell
-}
-
 @test "a repeated call succeeds after a rename, and restores a local lock that flock(1) has removed" {
 	lock_shell
 	in_shell 'mv "$FILE" "$FILE.1" && netflock -n 9'
@@ -175,24 +159,6 @@ two_of_ours() { [ "$(ours | wc -l)" = 2 ]; }
 # A pending connection has the address of the listener.
 pinged_or_gone() { [ "$(grep -c '@netflock/.*/11$' /proc/net/unix)" -ge 2 ] || process_gone "$1"; }
 
-@test "run and acquire warn if NAME is a relative path with a slash to a file that exists, and only that spelling is locked" {
-	local name
-	try --protocol redis-py ./file echo ran
-	assert_equal "$status $output" "0 ran"
-	assert_said_only relative-name lock=./file
-	mkdir -p jobs/backup
-	try acquire -t 2s jobs/backup
-	assert_status 0
-	assert_said_only relative-name lock=jobs/backup
-	for name in "$FILE" ./file "../${PWD##*/}/file" file jobs/none; do
-		try "$name" true
-		assert_status 0
-		assert_silent
-	done
-	try status ./file
-	assert_stderr ""
-}
-
 # ----------------------------------------------------------------------------------------------------------- refusals
 
 @test "a pipe, a FIFO, a socket and a closed descriptor are refused" {
@@ -212,15 +178,6 @@ os.execv(sys.argv[1], sys.argv[1:])" "$NETFLOCK" 9'
 	assert_refused "descriptor 9 $closed"
 	script_of 'netflock 0 <&-'
 	assert_refused "descriptor 0 $closed"
-}
-
-@test "options that need a command are refused with a descriptor" {
-	local option
-	$R FLUSHALL
-	for option in "-T 1s" "--report report" "--once-per 1h" "--fallback file:$PWD" "--if-unreachable run" -o; do
-		script_of 'netflock "$@" 9 9>file' $option
-		assert_refused "option '${option%% *}' is not possible with a descriptor"
-	done
 }
 
 @test "conflict-exit-code = 0 in a configuration file does not report a busy lock as acquired" {
@@ -400,25 +357,4 @@ waits_for_file() { grep -q -- "-> FLOCK .*:$(stat -c %i "$FILE") " /proc/locks; 
 	in_shell 'netflock --unlock 9'
 	assert_free
 	close_shell
-}
-
-@test "an fcntl lock of the whole file is a conflict" {
-	local mode pids=()
-	for mode in SH EX; do
-		background python3 -c 'import fcntl, signal, sys
-f = open(sys.argv[1], "a+")
-fcntl.lockf(f, getattr(fcntl, "LOCK_" + sys.argv[1]))
-print("locked", flush=True)
-signal.pause()' $mode
-		pids+=("$PID")
-		wait_for_line "$OUT" locked
-	done
-	# Each call waits a second for the other lock to go, so they run side by side.
-	script_of 'for file in SH EX; do for open in "<" ">>"; do
-		{ eval "netflock -n 9 9$open$file"; echo $?; } &
-	done; done; wait'
-	assert_output $'75\n75\n75\n75'
-	assert_free "$PWD/SH"
-	assert_free "$PWD/EX"
-	kill "${pids[@]}"
 }

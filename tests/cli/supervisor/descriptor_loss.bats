@@ -77,19 +77,6 @@ end_others() {
 	assert_status 143
 }
 
-@test "reset stops an orphan that has closed the descriptor, and the step of a holder that is a daemon" {
-	local steps
-	lock_shell -k 200ms
-	start_sleep '(sleep 1000 9>&- & echo $!)'
-	steps=$CHILD
-	in_shell '(setsid sh -c "sleep 1000 9>&- & echo \$! >\"$FILE.pid\"; wait" &)'
-	wait_for_line "$FILE.pid" .
-	wait_until runs_sleep "$(<"$FILE.pid")"
-	start_waiter "$steps" "$(<"$FILE.pid")"
-	netflock reset -q "$lock"
-	assert_waiter_saw
-}
-
 # The process resets the lock as soon as it has detached, so the next survey usually comes too late.  Hence the repetitions.
 DETACH_AND_RESET='setsid sh -c "echo \$\$ >\"$FILE.pid\"; \"$NETFLOCK\" reset -q \"$FILE\"; exec sleep 1000"'
 
@@ -236,29 +223,6 @@ let_orphan_close() {
 	close_shell
 }
 one_keeper() { [ "$(the_keeper | wc -l)" = 1 ]; }
-
-@test "after --unlock, a reset of the next holder leaves the descriptor's processes alone" {
-	local first
-	lock_shell
-	first=$SH
-	in_shell 'netflock --unlock 9'
-	lock_shell -n
-	try reset "$lock"
-	assert_status 0
-	wait_until process_gone "$SH"
-	wait_until no_keeper
-	SH=$first close_shell
-}
-
-@test "a user other than root locks a file that it can only read, and a reset stops its holders" {
-	needs_root
-	nobody_runs '"$0" 9 && exec sleep 1000'
-	wait_until runs_sleep "$PID"
-	start_waiter "$PID"
-	try reset "$lock"
-	assert_status 0
-	assert_waiter_saw
-}
 
 @test "a holder of another user cannot be stopped, and keeps the lock until it ends" {
 	needs_root

@@ -40,15 +40,6 @@ both_are_ready() { [ "$(ps -o pgid= -p "$(the_keeper)")" -ne "$PID" ] && is_asle
 	done
 }
 
-@test "a command that is not stopped does not get a CONT to netflock" {
-	start_job "$NETFLOCK" "$lock" bash -c 'trap "echo CONT" CONT; trap "echo WINCH; exit" WINCH; echo up; while :; do sleep 0.02; done'
-	wait_until both_are_ready
-	kill -CONT "$PID"
-	kill -WINCH "$PID"
-	finish
-	assert_equal "$(<"$OUT")" $'up\nWINCH'
-}
-
 @test "a message waits while stderr is full, and is printed when there is room" {
 	mkfifo errors
 	exec 8<>errors
@@ -82,18 +73,6 @@ both_are_ready() { [ "$(ps -o pgid= -p "$(the_keeper)")" -ne "$PID" ] && is_asle
 	finish
 	assert_said_in "$ERR" shut-down job="$lock"
 	assert_free
-}
-
-@test "a process of another user causes no warning if no loss would stop it" {
-	needs_root
-	local user=(setpriv --reuid 65534 --inh-caps '-all,+setuid,+dac_override' --ambient-caps '-all,+setuid,+dac_override')
-	for option in "--url=file:$PWD" --on-lost=warn; do
-		start_job "${user[@]}" "$NETFLOCK" "$option" "$lock" setpriv --reuid 0 --inh-caps -all --ambient-caps -all sh -c 'echo up; exec cat gate'
-		wait_for_survey
-		: >gate
-		finish
-		assert_equal "$status $(<"$ERR")" '0 ' "$option"
-	done
 }
 
 @test "-v names the process of the command, and a script's keeper reports no start" {

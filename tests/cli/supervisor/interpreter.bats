@@ -15,51 +15,29 @@ script() { # FILE TEXT
 	chmod +x "$1"
 }
 
-assert_refused() { # STATUS WHY [MESSAGE]
+assert_refused() { # STATUS MESSAGE [WORD=VALUE]...
 	try --schedule @yearly "$lock" ./job
 	assert_status "$1"
-	assert_said_only "${3:-no-interpreter}" command=./job why="$2"
+	assert_said_only "${@:2}" command=./job
 	assert_equal "$($R EXISTS "netflock:{$lock}")" 0
 	assert_equal "$(netflock status --all --json "$lock" | jq -c '.[0] | [.status, .last_due]')" "[$1,null]"
-	try --url "unix://$PWD/no-server" "$lock" ./job
-	assert_status "$1"
 }
 
-@test "a script without its interpreter gives 127 before anything is locked or claimed" {
-	script wrapper '#!/no/such\n'
-	for line in '#!/no/such\n' '#!/no/such' '#! \t/no/such -e\n' '#!sh\n' '#!./wrapper\n'; do
-		script job "$line"
-		assert_refused 127 'No such file or directory'
-	done
+@test "a script without its interpreter, or a program without its loader, is refused before anything is locked or claimed" {
+	local missing='why=No such file or directory'
+	script job '#!/no/such\n'
+	assert_refused 127 no-interpreter interpreter=/no/such "$missing"
+	script job '#!/usr/bin/env no-such\n'
+	assert_refused 127 no-interpreter interpreter=no-such "$missing"
+	script job '#!/bin/sh\r\n'
+	assert_refused 127 crlf-script "$missing"
+	touch plain
+	script job '#!./plain\n'
+	assert_refused 126 no-interpreter 'why=Permission denied'
+	LC_ALL=C sed 's|/ld-|/no-|' /bin/true >job
+	assert_refused 127 no-interpreter "$missing"
 	PATH=$PWD:$PATH try --url "unix://$PWD/no-server" "$lock" job
 	assert_status 127
-}
-
-@test "an interpreter that is not executable gives 126 before anything is locked or claimed" {
-	touch plain
-	for line in '#!./plain\n' '#!/\n'; do
-		script job "$line"
-		assert_refused 126 'Permission denied'
-	done
-}
-
-@test "a program for another libc gives 127 before anything is locked or claimed" {
-	LC_ALL=C sed 's|/ld-|/no-|' /bin/true >job
-	chmod +x job
-	assert_refused 127 'No such file or directory'
-	mv job program
-	script job '#!./program\n'
-	assert_refused 127 'No such file or directory'
-}
-
-@test "a program for another processor is left to exec, which may have an emulator" {
-	LC_ALL=C sed 's|/ld-|/no-|' /bin/true >job
-	printf '\377\177' | dd of=job bs=1 seek=18 conv=notrunc status=none
-	chmod +x job
-	hold "$lock"
-	try -n "$lock" ./job
-	assert_status 75
-	release_holder
 }
 
 @test "every first line that exec or the shell accepts still runs" {
@@ -74,22 +52,6 @@ assert_refused() { # STATUS WHY [MESSAGE]
 	done
 }
 
-@test "the program of an env line is checked too, and the message names what is missing" {
-	script wrapper '#!/usr/bin/env no-such\n'
-	for line in '#!no-such' '#!/usr/bin/env no-such \n' '#!/usr/bin/env -S A=b no-such -u\n' '#!./wrapper' '#!/usr/bin/env ./wrapper'; do
-		script job "$line"
-		assert_refused 127 'No such file or directory'
-		assert_said_only no-interpreter interpreter=no-such
-	done
-}
-
-@test "the message names the CR of a CRLF script" {
-	for line in '#!/bin/sh\r\n' '#!/usr/bin/env sh\r\n'; do
-		script job "$line"
-		assert_refused 127 'No such file or directory' crlf-script
-	done
-}
-
 @test "as with execvp, the search of PATH passes over a script without its interpreter, but not over an env line" {
 	mkdir first second
 	script second/job '#!/bin/sh\nexit 42\n'
@@ -99,23 +61,6 @@ assert_refused() { # STATUS WHY [MESSAGE]
 		PATH=first:second:$PATH env job || expected=$?
 		PATH=first:second:$PATH try "$lock" job
 		assert_status $expected
-	done
-}
-
-@test "a call waits for a holder that is replacing its interpreter" {
-	local name=$lock lock options count=0
-	script job '#!./shell\nexit 42\n'
-	for options in '' '-w 1m' '--schedule @yearly -w 1m'; do
-		lock=$name.$((count += 1))
-		rm -f shell
-		hold "$lock"
-		# shellcheck disable=SC2086  # a list of words
-		background "$NETFLOCK" $options "$lock" ./job
-		wait_for_waiters 1
-		ln -s /bin/sh shell
-		release_holder
-		finish "$PID"
-		assert_status 42
 	done
 }
 

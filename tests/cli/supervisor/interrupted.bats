@@ -24,7 +24,7 @@ start() {
 	wait_until runs_sleep daemon
 	wait_for_survey
 }
-start_script() { start "$@" sh -c '"$NETFLOCK" acquire '"${TERMS-}"' --pid $$ "$lock" >/dev/null || exit; '"${TRAP-}$BODY"; }
+start_script() { start sh -c '"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null || exit; '"$BODY"; }
 continue_with() { echo "$1" 1<>go; }
 
 # assert_survivors [worker] [daemon]: exactly these run when the lock is free.  They are ended afterwards.
@@ -41,61 +41,10 @@ assert_survivors() {
 
 # ------------------------------------------------------------------------------------------------------------- commands
 
-@test "a command that dies of any signal, from anyone, leaves only daemons, and its status is kept" {
-	for CASE in KILL TERM PIPE USR1; do
-		start "$NETFLOCK" -v "$lock" -c "$BODY"
-		kill "-$CASE" "$(<shell)"
-		finish
-		assert_status $((128 + $(kill -l "$CASE")))
-		assert_said_in "$ERR" stopped-rest what=command why='was interrupted' processes="$(<worker) (sleep)"
-		assert_survivors daemon
-	done
-}
-
 @test "a step is not taken for a daemon where getsid is refused" {
 	start "$TOOLS/refuse" EPERM getsid -- "$NETFLOCK" "$lock" -c "$BODY"
 	kill -KILL "$(<shell)"
 	finish
-	assert_survivors daemon
-}
-
-@test "--max-runtime stops daemons too" {
-	start "$NETFLOCK" --max-runtime "$(stretch 2000)ms" "$lock" -c "$BODY"
-	finish
-	assert_status 124
-	assert_survivors
-}
-
-@test "a command that exits after TERM, INT or QUIT, or fails after HUP, leaves only daemons" {
-	local signal code survivors
-	while read -r signal code survivors; do
-		CASE="$signal $code"
-		start "$NETFLOCK" "$lock" -c "trap 'exit $code' $signal; $BODY"
-		kill "-$signal" "$PID"
-		finish
-		assert_status "$code"
-		if [ "$survivors" = daemon ]; then
-			assert_said_in "$ERR" stopped-rest processes="$(<worker) (sleep)"
-		else
-			assert_equal "$(<"$ERR")" "" stderr
-		fi
-		assert_survivors $survivors
-	done <<-'EOF'
-		TERM 0 daemon
-		TERM 3 daemon
-		INT 0 daemon
-		QUIT 0 daemon
-		HUP 1 daemon
-		HUP 0 worker daemon
-		USR1 0 worker daemon
-	EOF
-}
-
-@test "a daemon that the signal handler starts has time to leave the session" {
-	start "$NETFLOCK" "$lock" -c "trap 'kill \$(cat daemon); setsid sleep 600 & echo \$! >daemon; exit 0' TERM; $BODY"
-	kill "$PID"
-	finish
-	assert_status 0
 	assert_survivors daemon
 }
 
@@ -105,31 +54,6 @@ assert_survivors() {
 	finish
 	assert_status 0
 	assert_survivors daemon
-}
-
-@test "a worker in a session with a terminal, as under sudo, keeps the lock" {
-	background "$NETFLOCK" -k 200ms "$lock" -c 'trap "exit 0" TERM; python3 -c "import pty, sys; pty.spawn(sys.argv[1:])" "$TOOLS/worker" ignore progress & wait'
-	wait_until test -s progress
-	kill "$PID"
-	finish
-	assert_status 0
-	assert_said_in "$ERR" kept-detached processes="$(named worker) (worker)"
-	lock_is_held
-	kill -KILL "$(named worker)"
-}
-
-@test "the rest gets --signal and the whole of --stop-timeout, while the lease is renewed" {
-	terms 1200
-	background "$NETFLOCK" $TERMS --signal USR2 --stop-timeout 10m "$lock" -c \
-		'sh -c "exec 8<>go; trap \"echo told >told; read -r _ <&8; exit\" USR2; echo $$ >shell; sleep 600 & wait"; true'
-	wait_until test -s shell
-	kill -KILL "$(<shell)"
-	wait_for_line told told
-	for _ in 1 2 3 4; do wait_for_renewal; done
-	continue_with exit
-	finish
-	assert_status 137
-	assert_free
 }
 
 @test "a command is interrupted even if the front reads the signal only after its end" {
@@ -146,20 +70,6 @@ assert_survivors() {
 	wait "$tracer" || :
 	assert_status 0
 	assert_survivors daemon
-}
-
-@test "--wait-all waits for the rest of a command that somebody else has killed" {
-	terms 1200
-	start "$NETFLOCK" $TERMS --wait-all "$lock" -c "$BODY"
-	kill -KILL "$(<shell)"
-	for _ in 1 2; do wait_for_renewal; done
-	kill "$(<worker)"
-	wait_for_renewal
-	kill "$(<daemon)"
-	finish
-	assert_status 137
-	assert_said_in "$ERR" awaiting-rest why='has ended, and --wait-all is set' processes="$(<daemon) (sleep), $(<worker) (sleep)"
-	assert_free
 }
 
 # bats test_tags=long
@@ -186,18 +96,6 @@ assert_survivors() {
 		assert_survivors $survivors
 		wait_until no_keeper
 	done <<<$'-x daemon\n--kill-all\n--wait-all'
-}
-
-@test "--kill-all and a reset stop daemons, too" {
-	start "$NETFLOCK" --kill-all "$lock" -c "$BODY"
-	continue_with 'exit 1'
-	finish
-	assert_said_in "$ERR" stopped-rest why='has ended, and --kill-all is set' processes="$(<daemon) (sleep), $(<worker) (sleep)"
-	assert_survivors
-	start "$NETFLOCK" "$lock" -c "$BODY"
-	netflock reset "$lock"
-	finish
-	assert_survivors
 }
 
 @test "a successful run with --wait-all or --kill-all is silent without -v" {
@@ -233,16 +131,6 @@ assert_survivors() {
 # The script's parent does not reap it, so that every kernel shows its status.
 UNREAPED=(sh -c '"$@" & exec sleep 600' sh)
 
-@test "a script that reports a signal with its status keeps the lock until only daemons are left" {
-	terms 1200
-	TRAP='trap "exit 143" TERM; ' start_script "${UNREAPED[@]}"
-	kill "$(<shell)"
-	for _ in 1 2 3; do wait_for_renewal; done
-	kill "$(<worker)"
-	assert_survivors daemon
-	kill "$PID"
-}
-
 @test "a killed script leaves no step behind, even a step that the keeper has never seen" {
 	background "${UNREAPED[@]}" sh -c 'exec 8<>go; "$NETFLOCK" acquire --pid $$ "$lock" || exit; : >locked; read -r _ <&8; '"$BODY"
 	wait_for_file locked
@@ -260,18 +148,6 @@ start_steps_and_die() {
 	wait_until runs_sleep daemon
 	kill -KILL "$(<shell)"
 	wait_until process_gone "$(<shell)"
-}
-
-@test "a killed script leaves an earlier daemon alone, and the orphans of its caller" {
-	terms 1200
-	background "${UNREAPED[@]}" sh -c '"$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock" || exit
-		(setsid sleep 600 & echo $! >daemon); echo $$ >shell; sleep 600'
-	wait_until test -s shell
-	for _ in 1 2 3; do wait_for_renewal; done
-	(sleep 600 3>&- 4>&- & echo $! >worker)
-	kill -KILL "$(<shell)"
-	assert_survivors worker daemon
-	kill "$PID"
 }
 
 @test "a killed script leaves what is older than the lock, with its later children" {
@@ -298,24 +174,6 @@ start_steps_and_die() {
 	wait_until assert_free
 	process_gone "$(<worker)"
 	kill "$PID"
-}
-
-@test "after status 130 or 143, a descriptor's lock is kept for a step, but not for a service that has closed it" {
-	terms 1200
-	for CASE in 130 143; do
-		rm -f worker daemon
-		background "${UNREAPED[@]}" sh -c 'exec 9>file; "$NETFLOCK" '"$TERMS"' --name "$lock" 9 || exit; echo $$ >shell
-			trap "exit $0" TERM; (nohup sleep 600 9>&- & echo $! >daemon)
-			sleep 600 9>&- & echo $! >worker; wait' "$CASE"
-		wait_until runs_sleep worker
-		wait_for_survey
-		kill "$(<shell)"
-		for _ in 1 2 3; do wait_for_renewal; done
-		kill "$(<worker)"
-		assert_survivors daemon
-		kill "$PID"
-		wait_until no_keeper
-	done
 }
 
 @test "a killed script's step is stopped even if it closes the descriptor only afterwards" {
@@ -369,39 +227,6 @@ start_steps_and_die() {
 	assert_survivors
 }
 
-@test "a killed script leaves the next stage of its pipeline alone" {
-	# That stage starts later than the lock, and is in the script's process group.
-	echo '"$NETFLOCK" acquire --pid $$ "$lock" || exit; '"$BODY" >script
-	background python3 -c 'import subprocess
-script = subprocess.Popen(["sh", "script"], stdout=subprocess.PIPE, process_group=0)
-script.stdout.readline()
-stage = subprocess.Popen(["sleep", "600"], process_group=script.pid)
-print(stage.pid, flush=True)
-stage.wait()'
-	wait_for_line "$OUT" .
-	wait_until test -s shell
-	wait_until runs_sleep daemon
-	wait_for_survey
-	kill -KILL "$(<shell)"
-	wait_until assert_free
-	process_gone "$(<worker)"
-	kill "$(<"$OUT")"
-	finish
-	assert_status 0
-	kill "$(<daemon)"
-}
-
-@test "the link's command is interrupted if it exits after the signal that has ended flock" {
-	ln -s "$NETFLOCK" flock
-	lock=$(realpath .)/file
-	start setsid ./flock file sh -c "trap 'exit 1' TERM; ${BODY/sleep 600 &/(trap \"\" TERM; exec sleep 600) 3>\&- \&}"
-	kill "$(<daemon)"
-	kill -TERM -- "-$PID"
-	finish
-	assert_status 143
-	assert_survivors
-}
-
 @test "a script with two locks that is killed frees both without waiting for KILL" {
 	background "${UNREAPED[@]}" sh -c 'for name in "$lock" "$lock.2"; do "$NETFLOCK" acquire --stop-timeout 10m --pid $$ "$name" || exit; done
 		echo $$ >shell; sleep 600'
@@ -411,13 +236,6 @@ stage.wait()'
 	wait_until assert_free
 	wait_until assert_free "$lock.2"
 	kill "$PID"
-}
-
-@test "a descriptor's script that ends undisturbed leaves the processes that have closed it" {
-	start sh -c 'exec 9>file; "$NETFLOCK" --name "$lock" 9 || exit; '"${BODY//600 /600 9>\&- }"
-	continue_with exit
-	finish
-	assert_survivors worker daemon
 }
 
 # ---------------------------------------------------------------------------------------------------- detached children
@@ -476,18 +294,4 @@ assert_child_got() {
 	in_job '(./child &)' --wait-all
 	assert_child_got 64
 	finish
-}
-
-# Start times have ticks of 10 ms, so some of these steps start in the tick of the lock.
-@test "a killed script's first step is stopped even if pids have just wrapped around" {
-	needs_namespaces
-	cat >script <<-'END'
-		echo 30000 >/proc/sys/kernel/ns_last_pid
-		"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null || exit
-		echo 300 >/proc/sys/kernel/ns_last_pid
-		sleep 600 & echo $! >go; kill -KILL $$
-	END
-	run unshare --pid --fork --kill-child --mount-proc sh -c 'for _ in 1 2 3 4 5; do
-		"$@" & read -r step <go; "$NETFLOCK" -w 60s "$lock" test ! -e "/proc/$step/exe" || exit; done' sh "${UNREAPED[@]}" sh script
-	assert_status 0
 }

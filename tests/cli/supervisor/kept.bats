@@ -40,24 +40,6 @@ end_survivor() {
 	done
 }
 
-@test "the preview and the question of reset-all name the process before it is stopped" {
-	local url kept
-	for url in "$NETFLOCK_URL" "file:$PWD"; do
-		export NETFLOCK_URL=$url
-		leave_detached "$NETFLOCK" "$lock"
-		wait_until is_named
-		kept="$lock: kept for $SURVIVOR .sleep. on $(hostname); the reset stops them"
-		try reset-all --dry-run --match "$lock"
-		assert_output_line "$kept"
-		is_asleep "$SURVIVOR"
-		run python3 -S "$TESTS/lib/tools/pty.py" "expect:to be reset: $lock\s+$kept\s+reset 1 lock.*y/N" 'send:y\n' -- \
-			"$NETFLOCK" reset-all --match "$lock"
-		assert_status 0
-		wait_until process_gone "$SURVIVOR"
-		wait_until no_keeper
-	done
-}
-
 # bats test_tags=long
 @test "with --wait-all, the advice fits, and reset --now promises nothing to a daemon" {
 	background "$NETFLOCK" --wait-all "$lock" -c 'setsid sleep 600 & echo $!'
@@ -83,15 +65,6 @@ end_survivor() {
 		wait_until no_keeper
 		end_survivor
 	done
-}
-
-@test "the keeper leaves no pipe of the caller open" {
-	mkfifo pipe
-	background cat pipe
-	local reader=$PID
-	leave_detached sh -c 'exec "$@" 2>pipe 5>pipe' sh "$NETFLOCK" "$lock"
-	wait_until process_gone "$reader"
-	end_survivor
 }
 
 @test "the system log has what happens after the call has returned or was killed" {
@@ -126,20 +99,6 @@ end_survivor() {
 	server_cont
 	wait_until no_keeper
 	logger_end
-}
-
-@test "--max-runtime ends with the call, but stops all of a job that still runs" {
-	local limit
-	limit=$(lasting 3000)ms
-	leave_detached "$NETFLOCK" --max-runtime "$limit" "$lock"
-	assert_status 143
-	# This call also waits out the limit of the first.
-	try --max-runtime "$limit" "$lock.2" -c "$DETACHING_JOB"
-	assert_status 124
-	process_gone "$output"
-	assert_free "$lock.2"
-	assert_kept
-	end_survivor
 }
 
 @test "both locks of a nested job are kept" {

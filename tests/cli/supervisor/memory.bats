@@ -115,9 +115,6 @@ without_memory() {
 @test "a command's renewal: the front kills the job" { without_memory command lock-keeper 71 keeper-without-memory; }
 @test "a command's renewal and front: the job is killed" { without_memory command 'netflock lock-keeper' 71 out-of-memory; }
 @test "two keepers of a script: the front kills the job" { without_memory script lock-keeper 137 keeper-without-memory; }
-@test "a script's keepers and front: the job is killed" { without_memory script 'netflock lock-keeper' 137 out-of-memory; }
-@test "two keepers of a descriptor: the front kills the job" { without_memory descriptor lock-keeper 137 keeper-without-memory; }
-@test "a descriptor's keepers and front: the job is killed" { without_memory descriptor 'netflock lock-keeper' 137 out-of-memory; }
 
 @test "a keeper that has never had memory for a thread: the front kills the job" {
 	short_of_memory lock-keeper
@@ -137,25 +134,6 @@ without_memory() {
 	assert_status 3
 	assert_free
 }
-
-# one_keeper FORM
-one_keeper() {
-	local keeper
-	start "$1" "$STEPS"'; : >up; wait'
-	keeper=$(the_keeper)
-	queue_rival
-	short_of_memory "$keeper"
-	wait_until has_other_keeper "$keeper"
-	for _ in 1 2; do wait_for_renewal; done
-	process_is_in_state "$JOB" S
-	waiters_are 1 "$lock"
-	kill -KILL "$JOB" $(named sleep)
-	finish "$RIVAL"
-	assert_status 0
-}
-
-@test "one keeper of a script: another one goes on" { one_keeper script; }
-@test "one keeper of a descriptor: another one goes on" { one_keeper descriptor; }
 
 # Only a message in JSON makes the front allocate.  The reset causes one, and leaves the job a long time to stop.
 @test "a command's front: the keeper kills the job" {

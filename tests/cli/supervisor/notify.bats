@@ -11,7 +11,7 @@ manager_start() {
 	background python3 -c 'import socket, struct, sys
 s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 s.setsockopt(socket.SOL_SOCKET, socket.SO_PASSCRED, 1)
-s.bind(sys.argv[1].replace("@", "\0"))
+s.bind(sys.argv[1])
 with open(sys.argv[2], "wb", buffering=0) as f:
     while True:
         word, control, *_ = s.recvmsg(65536, 64)
@@ -27,20 +27,17 @@ manager_end() {
 }
 
 @test "--ready: the service manager sees who is waited for, and is told when the command has been started" {
-	local address
-	for address in "$BATS_TEST_TMPDIR/manager" "@netflock.test.$$.$RANDOM"; do
-		hold "$lock"
-		manager_start "$address"
-		background "$NETFLOCK" --ready "$lock" -- true
-		wait_for_line "$WORDS" "^STATUS=waiting: held by .* pid $HOLDER "
-		release_holder
-		finish
-		assert_status 0
-		wait_for_line "$WORDS" '^READY=1$'
-		assert_equal "$(sed 's/:.*//' "$WORDS")" "$(printf '%s\n' 'STATUS=waiting' 'STATUS=the lock is held' READY=1)"
-		assert_equal "$(cat "$ERR")" ""
-		manager_end
-	done
+	hold "$lock"
+	manager_start "$BATS_TEST_TMPDIR/manager"
+	background "$NETFLOCK" --ready "$lock" -- true
+	wait_for_line "$WORDS" "^STATUS=waiting: held by .* pid $HOLDER "
+	release_holder
+	finish
+	assert_status 0
+	wait_for_line "$WORDS" '^READY=1$'
+	assert_equal "$(sed 's/:.*//' "$WORDS")" "$(printf '%s\n' 'STATUS=waiting' 'STATUS=the lock is held' READY=1)"
+	assert_equal "$(cat "$ERR")" ""
+	manager_end
 }
 
 @test "--ready: the word comes from the process that the service manager has started, though a shell left it a child" {

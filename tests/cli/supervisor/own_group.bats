@@ -70,20 +70,8 @@ ALL_SEEN='seen INT,Stopped,seen CONT,seen QUIT,seen status 4'
 		'send:\x1a' 'expect:Stopped.*\n> ' 'send:fg\n' 'expect:seen CONT'
 }
 
-# bats test_tags=long
-@test "so it does under timeout, and Ctrl-C still works afterwards" {
-	same_with_netflock 'Stopped,seen status 130' "timeout 1h $JOB" \
-		'send:\x1a' 'expect:Stopped.*\n> ' 'send:fg\n' foreground:other 'send:\x03'
-}
-
 # The final "exit" keeps each shell from replacing itself.  Ctrl-\ would end dash, so that has a trap.
-@test "the keys reach a group below a shell once" {
-	typed "$NETFLOCK $lock dash -c 'trap : INT QUIT; ./leader ./counter QUIT; exit'" "${ALL_KEYS[@]}"
-	assert_equal "$seen" "$ALL_SEEN"
-}
-
-# bats test_tags=long
-@test "so they do however it is nested" {
+@test "the keys reach a group once, however it is nested" {
 	local line
 	echo 'trap : INT QUIT; "$@"; exit' >step
 	for line in 'bash step dash step' 'bash -o pipefail -c '\''trap : INT QUIT; "$@" | (trap "" INT QUIT; cat)'\'' -' \

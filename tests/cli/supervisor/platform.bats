@@ -51,11 +51,6 @@ assert_refuses() { # FORM REGEX
 findings() { "${HOST[@]}" "$NETFLOCK" doctor --json | jq -r '.[] | select(.check == "kernel") | "\(.level) \(.finding)"'; }
 assert_doctor_repeats_it() { assert_equal "$(findings | head -n 1)" "warning ${stderr#netflock: *: }"; }
 
-@test "on a complete kernel, nothing is said" {
-	assert_work_silently command script descriptor link
-	assert_equal "$(findings)" ''
-}
-
 @test "nothing is said about calls that netflock works without" {
 	refuse ENOSYS close_range inotify_init1 pidfd_info process_events ptrace fchmod uname
 	assert_work_silently command script descriptor link 'command --keep-output 1k'

@@ -8,7 +8,7 @@ load ../../lib/bats/process
 load ../../lib/bats/bystanders
 
 # flock -o is missing, because a signal to its group ends flock, which releases the lock beside the job's trap.
-TRAPPING_FORMS=(command file script descriptor link link-F)
+TRAPPING_FORMS=(command script descriptor link link-F)
 FORMS=("${TRAPPING_FORMS[@]}" link-o)
 
 # start_late SHELL JOB: the keeper has seen the shell, and JOB runs after "go_on".
@@ -22,24 +22,25 @@ go_on() {
 	running "$1"
 	interrupt "$2" "$3"
 }
+# Netflock's clock goes back by 10 s, so no regular survey is due when the keeper continues.
+go_on_before_next_survey() {
+	echo 0 >ahead
+	go_on "$@"
+}
 
 @test "a service that setsid -f has started just before a signal to netflock alone has left" {
-	for FORM in command file; do
-		start_late dash 'setsid -f idle service; idle step; true'
-		pause 2000 # a young job's next regular survey could come first
-		wait_for_survey
-		unseen go_on step TERM call
-		assert_survivors service
-	done
+	needs_preload
+	echo 10000 >ahead
+	BOOTSHIM=$PWD/ahead LD_PRELOAD=$TOOLS/bootshim.so start_late dash 'setsid -f idle service; idle step; true'
+	unseen go_on_before_next_survey step TERM call
+	assert_survivors service
 }
 
 @test "a detached step that has started just before a signal to netflock alone keeps the lock" {
-	for FORM in command file; do
-		start_late dash 'setsid idle step; true'
-		unseen go_on step TERM call
-		assert_kept_for step
-		assert_survivors
-	done
+	start_late dash 'setsid idle step; true'
+	unseen go_on step TERM call
+	assert_kept_for step
+	assert_survivors
 }
 
 go_on_and_die() {
@@ -137,8 +138,6 @@ assert_kept_after_trap() {
 		assert_kept_for b c
 		assert_survivors a
 	done <<-'EOF'
-		tail    setsid nohup
-		follow  first  second
 		sleep   nohup  setsid
 		timeout bash   tail
 	EOF

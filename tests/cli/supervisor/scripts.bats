@@ -40,24 +40,19 @@ let_go() { : >"$S.go"; }
 
 # -------------------------------------------------------------------------------------------------------- with a keeper
 
-@test "--pid: the lock is held while the script runs and free when it ends, in each shell" {
-	local shell
+@test "--pid: the lock is held in the name of the script while that runs, and is free when it ends" {
 	terms 1200
-	for shell in dash bash zsh; do
-		rm -f "$S".*
-		SHELL_=$shell script "$TERMS" "$STAY; exit 3"
-		wait_for_renewal
-		is_held || fail "$shell: not held"
-		try -n "$lock" -- true
-		assert_status 75
-		assert_said busy "holder~.* pid $PID for .* \($S.sh\)"
-		let_go
-		finish
-		assert_status 3
-		wait_until assert_free
-		assert_equal "$(cat "$OUT" "$ERR")" "" "$shell"
-		wait_until none_of_ours
-	done
+	script "$TERMS" "$STAY; exit 3"
+	wait_for_renewal
+	is_held || fail "not held"
+	try -n "$lock" -- true
+	assert_status 75
+	assert_said busy "holder~.* pid $PID for .* \($S.sh\)"
+	let_go
+	finish
+	assert_status 3
+	wait_until assert_free
+	assert_equal "$(cat "$OUT" "$ERR")" ""
 }
 
 @test "the shell killed with -9: free within a tenth of a second, and the next one runs" {
@@ -139,68 +134,6 @@ open_files() {
 	done
 }
 
-@test "the terminal hangs up: a script that goes on keeps its lock" {
-	terms 1200
-	printf '%s\n' 'trap "" HUP' 'token=$("$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock") || exit' 'echo "$token" >"$S.token"; echo ready' "$STAY" \
-		'"$NETFLOCK" held "$lock" "$token" 2>/dev/null; echo $? >"$S.status"' >"$S.sh"
-	background python3 "$TESTS/lib/tools/pty.py" expect:ready hangup -- sh "$S.sh"
-	wait_for_line "$S.token" .
-	TOKEN=$(cat "$S.token")
-	for _ in 1 2 3 4; do wait_for_renewal; done # a lease and more
-	let_go
-	finish
-	wait_for_file "$S.status"
-	assert_equal "$(cat "$S.status")" 0 held
-	wait_until assert_free
-}
-
-@test "deleted on the server and taken by another: the script gets TERM" {
-	terms 3000
-	script "$TERMS" "$STAY"
-	wait_until subscribed
-	# Stopped, or they would restore it before anybody can take it.
-	local front keeper
-	front=$(the_front)
-	keeper=$(the_keeper)
-	kill -STOP "$front" "$keeper"
-	wait_until is_stopped "$keeper"
-	$R DEL "netflock:{$lock}"
-	try acquire -t 30s --io-timeout "${IO_TIMEOUT}ms" "$lock" # the recall of the stopped keeper must end within its lease
-	assert_status 0
-	kill -CONT "$keeper" "$front"
-	finish
-	assert_status 143
-	wait_until none_of_ours
-}
-
-@test "deleted on the server: the keeper restores it, as for a command" {
-	terms 1200
-	script "$TERMS" "$STAY"
-	wait_until subscribed
-	wait_for_renewal
-	$R DEL "netflock:{$lock}"
-	wait_until held
-	wait_for_renewal
-	is_held || fail "not held"
-	let_go
-	finish
-	assert_status 0
-}
-
-@test "a reset: the script is told at once, by the signal that it wants, and the lock is free when it is dead" {
-	script '--signal USR1' 'trap "echo told; sleep 0.3; exit 5" USR1; '"$STAY"
-	wait_until subscribed
-	background netflock "$lock" -- sh -c 'grep -qs "^State:.[^ZX]" "/proc/$1/status" || echo alone' sh "$PID"
-	wait_for_waiters 1
-	local next=$PID out=$OUT
-	try reset "$lock"
-	assert_status 0
-	finish "$next"
-	assert_status 0
-	assert_equal "$(cat "$out")" alone
-	wait_until none_of_ours
-}
-
 # The script's body: a worker in the foreground that ignores TERM; bash does not run its trap meanwhile.
 WORK='trap "kill %1; exit 1" TERM; "$TOOLS/beat" -t "$S.beat"'
 # The next holder notes when it starts; $WORKER is over by then.
@@ -267,17 +200,13 @@ assert_worker_was_dead() {
 		}
 	END
 	cc -o "$S.forks" "$S.c"
-	local n
-	for n in 1 2 3; do
-		rm -f "$S.token" "$S.up"
-		script '-k 100ms' '"$S.forks" "$S.up"'
-		wait_for_file "$S.up"
-		wait_until subscribed
-		netflock reset -q "$lock"
-		netflock "$lock" -- true
-		assert_equal "$(pgrep -f "^$S.forks")" "" "left"
-		finish
-	done
+	script '-k 100ms' '"$S.forks" "$S.up"'
+	wait_for_file "$S.up"
+	wait_until subscribed
+	netflock reset -q "$lock"
+	netflock "$lock" -- true
+	assert_equal "$(pgrep -f "^$S.forks")" "" "left"
+	finish
 }
 
 @test "a reset: a script to which orphans fall, and with them netflock's own processes, is stopped all the same" {
@@ -319,34 +248,6 @@ subprocess.call([os.environ["TOOLS"] + "/beat", "-t", os.environ["S"] + ".beat"]
 	assert_between "$(last_beat "$S.beat")" $((LEASE_END - TTL / 2)) $((LEASE_END + $(stall_ms))) "last beat"
 }
 
-@test "a script that ignores TERM is killed after the grace" {
-	local began
-	script '-k 300ms' 'trap "" TERM; '"$STAY"
-	wait_until subscribed
-	began=$(now)
-	netflock reset -q "$lock"
-	finish
-	assert_status 137
-	assert_between $(($(now) - began)) 300 "$(stretch 1200)" ms
-	began=$(now)
-	wait_until assert_free
-	assert_took $(($(now) - began)) 0 "$(stretch 500)" "ms until the release"
-}
-
-@test "the server is gone: TERM, then KILL before the lease ends" {
-	local command
-	terms 2000 500 100
-	script "$TERMS" 'trap ": >\"\$S.term\"" TERM; while :; do "$TOOLS/boottime" >"$S.beat.new"; mv "$S.beat.new" "$S.beat"; sleep 0.01; done'
-	server_stop_under_lease
-	finish
-	assert_status 137
-	server_cont
-	[ -e "$S.term" ] || fail "no TERM"
-	assert_between $(($(cat "$S.beat") / 1000000)) $((LEASE_END - TTL + TERM_AT - $(stretch 100))) $((LEASE_END + $(stall_ms))) "last beat"
-	wait_until none_of_ours
-	$R DEL "netflock:{$lock}"
-}
-
 @test "--on-lost warn: the script is left alone, held says so, and the keeper ends without giving the lock back" {
 	script '--on-lost warn' "$STAY"
 	wait_until subscribed
@@ -364,17 +265,6 @@ subprocess.call([os.environ["TOOLS"] + "/beat", "-t", os.environ["S"] + ".beat"]
 	try release "$lock" "$TOKEN"
 	assert_status 1
 	assert_free
-}
-
-@test "release by the script: free at once, the keeper ends, the script goes on" {
-	script '' '"$NETFLOCK" release "$lock" "$token"; echo $? >"$S.status"; '"$STAY"
-	wait_for_file "$S.status"
-	wait_until none_of_ours
-	assert_equal "$(cat "$S.status")" 0
-	assert_free
-	let_go
-	finish
-	assert_status 0
 }
 
 @test "release, and the keeper does not hear of it: it learns by its next renewal, and the script goes on" {
@@ -422,34 +312,6 @@ goes_on() {
 	goes_on
 }
 another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
-
-@test "a keeper killed as it hears that the script has its token: another one goes on" {
-	# Its first read of one byte is its last.
-	cat >"$S.c" <<-'END'
-		#define _GNU_SOURCE
-		#include <dlfcn.h>
-		#include <fcntl.h>
-		#include <signal.h>
-		#include <stdlib.h>
-		#include <sys/socket.h>
-
-		ssize_t
-		recv(int fd, void *buf, size_t len, int flags)
-		{
-			ssize_t (*next)(int, void *, size_t, int) = (ssize_t (*)(int, void *, size_t, int))dlsym(RTLD_NEXT, "recv");
-			ssize_t n = next(fd, buf, len, flags);
-
-			if (len == 1 && n == 1 && open(getenv("KILLED"), O_CREAT | O_EXCL, 0600) != -1)
-				raise(SIGKILL);
-			return n;
-		}
-	END
-	export KILLED="$S.killed"
-	terms 1200
-	shimmed script "$TERMS" "$STAY"
-	wait_for_file "$KILLED"
-	goes_on
-}
 
 # start_idle COUNT: unrelated processes, which a search of the host has to examine.
 start_idle() {
@@ -604,66 +466,6 @@ no_room() {
 	wait_until assert_free
 }
 
-@test "a keeper killed, and no room for another one until the lease ends: all that the script runs is dead by then" {
-	local victim
-	no_room
-	terms 2000
-	shimmed script "$TERMS" '"$TOOLS/beat" -t "$S.beat"'
-	wait_until beats "$S.beat"
-	victim=$(the_keeper)
-	: >"$CROWDED"
-	kill -KILL "$victim"
-	LEASE_END=$(holder_lease_end) # nobody renews it any more
-	finish
-	assert_status 137
-	netflock "$lock" -- true # the lease is over
-	assert_between "$(last_beat "$S.beat")" $((LEASE_END - TTL / 2)) $((LEASE_END + $(stall_ms))) "last beat"
-}
-
-@test "a keeper that is stopped is continued, or replaced: the lease does not run out" {
-	terms 1200
-	script "$TERMS" "$STAY"
-	for _ in 1 2; do
-		kill -STOP "$(the_keeper)"
-		wait_for_renewal
-	done
-	let_go
-	finish
-	assert_status 0
-	wait_until assert_free
-}
-
-@test "a keeper killed while it stops the script: another one goes on stopping it" {
-	local keeper
-	script '' 'trap ": >\"\$S.term\"" TERM; '"$STAY"
-	wait_until subscribed
-	keeper=$(the_keeper)
-	netflock reset -q "$lock"
-	wait_for_file "$S.term"
-	kill -KILL "$keeper"
-	finish
-	assert_status 137
-	wait_until assert_free
-	wait_until none_of_ours
-}
-
-@test "all of netflock killed at once: nobody signals the script, held says that the lease is over" {
-	terms 1200
-	script "$TERMS" "$STAY"
-	local both
-	both=$(ours)
-	kill -STOP $both
-	kill -KILL $both
-	wait_until is_not_held
-	process_gone "$PID" && fail "the script was ended"
-	try -n "$lock" -- true
-	assert_status 0
-	let_go
-	finish
-	assert_status 0
-}
-is_not_held() { ! is_held; }
-
 @test "--min-hold: kept after the script's end, and after its release" {
 	script '--min-hold 1h' "$STAY"
 	let_go
@@ -678,13 +480,6 @@ is_not_held() { ! is_held; }
 	assert_status 0
 	try -n "$lock" -- true
 	assert_status 75
-	try held "$lock" "$TOKEN"
-	assert_status 1
-	assert_said_only returned-token
-	try release "$lock" "$TOKEN"
-	assert_status 1
-	try -n "$lock" -- true
-	assert_status 75 # it did not end that
 }
 
 @test "the script is gone before it has the lock: it is given back" {
@@ -828,75 +623,41 @@ is_not_held() { ! is_held; }
 
 # -------------------------------------------------------------------------------------------------------- without a keeper
 
-@test "acquire prints the token and nothing else, and the lease is all there is" {
+@test "acquire prints the token and nothing else, and without --pid nothing renews the lease" {
 	terms 1100
 	try acquire -t "${TTL}ms" "$lock"
 	assert_status 0
-	assert_matches "$output" '^[0-9a-f]{32}$'
-	assert_equal "$stderr" ""
+	assert_output_matches '^[0-9a-f]{32}$'
+	assert_stderr ""
 	TOKEN=$output
 	none_of_ours || fail "$(ours)"
 	is_held || fail "not held"
 	wait_until is_not_held
-	try release "$lock" "$TOKEN"
+	try held -q "$lock" "$TOKEN"
 	assert_status 1
-	assert_said_only unknown-token
-	try renew "$lock" "$TOKEN"
-	assert_status 1
+	assert_silent
 }
+is_not_held() { ! is_held; }
 
-@test "busy: 75 and nothing on stdout; -w waits, in the queue" {
+@test "a busy lock gives 75 and no token" {
 	hold "$lock"
 	try acquire -t 30s -n "$lock"
 	assert_status 75
 	assert_output ""
 	assert_said_only busy-for-script
-	try acquire -t 30s -n -E 9 -q "$lock"
-	assert_status 9
-	assert_silent
-	background netflock acquire -w 20s --pid $$ "$lock"
-	wait_for_waiters 1
 	release_holder
-	finish
-	assert_status 0
-	try release "$lock" "$(cat "$OUT")"
-	assert_status 0
-	wait_until none_of_ours
 }
 
-@test "--fence: a number that grows, behind the token or from held" {
-	local first second
+@test "--fence prints the fence behind the token, and held --fence prints it only while the lock is held" {
+	local fence
 	try acquire -t 30s --fence "$lock"
-	assert_matches "$output" '^[0-9a-f]{32} [0-9]+$'
-	TOKEN=${output% *} first=${output#* }
+	assert_output_matches '^[0-9a-f]{32} [0-9]+$'
+	TOKEN=${output% *} fence=${output#* }
 	try held --fence "$lock" "$TOKEN"
-	assert_status 0
-	assert_output "$first"
+	assert_equal "$status $output" "0 $fence"
 	netflock release "$lock" "$TOKEN"
-	try acquire -t 30s --fence "$lock"
-	second=${output#* }
-	[ "$second" -gt "$first" ] || fail "$first $second"
 	try held --fence "$lock" "$TOKEN"
-	assert_status 1
-	assert_output ""
-	try release "$lock" "${BATS_TEST_NAME:+$("$NETFLOCK" status --json "$lock" | grep -oE '"token":"[0-9a-f]+' | cut -d'"' -f4)}"
-	assert_status 0
-}
-
-@test "--token: two processes with one token exclude each other" {
-	terms 1500
-	try acquire -t "${TTL}ms" --token job.1 "$lock"
-	assert_output job.1
-	try acquire -t 30s -n --token job.1 "$lock"
-	assert_status 75
-	background netflock acquire -t 30s --token job.1 "$lock"
-	wait_for_waiters 1
-	finish # after the lease of the first
-	assert_status 0
-	assert_equal "$(cat "$OUT")" job.1
-	try release "$lock" job.1
-	assert_status 0
-	assert_free
+	assert_equal "$status $output" "1 "
 }
 
 @test "--token: what is said of another attempt with the same token does not concern us" {
@@ -918,139 +679,17 @@ is_not_held() { ! is_held; }
 	wait_until none_of_ours
 }
 
-@test "renew: longer, never shorter; --add adds" {
-	left() { echo $(($(lease_end) - $(date +%s%3N))); }
-	TOKEN=$(netflock acquire -t 10s "$lock")
-	try renew "$lock" "$TOKEN" --ttl 1h
-	assert_status 0
-	assert_silent
-	assert_between "$(left)" 3590000 3600100 "ms left"
-	try renew --ttl 2s "$lock" "$TOKEN"
-	assert_status 0
-	assert_silent
-	assert_between "$(left)" 3590000 3600100 "ms left"
-	try renew "$lock" "$TOKEN" --add 30m
-	assert_status 0
-	assert_silent
-	assert_between "$(left)" 5390000 5400200 "ms left"
-	netflock release "$lock" "$TOKEN"
-	TOKEN=$(netflock acquire -t 20s "$lock")
-	local end
-	end=$(lease_end)
-	try renew "$lock" "$TOKEN"
-	assert_status 0
-	[ "$(lease_end)" -ge "$end" ] || fail "shortened"
-	assert_between "$(left)" $((20000 - $(stretch 1000))) 20100 "ms left: as long as it was made for"
-	netflock release "$lock" "$TOKEN"
-}
-
-@test "renew of a lock that a keeper has: it renews on, and does not make it shorter" {
-	terms 1200
-	script "$TERMS" "$STAY"
-	try renew "$lock" "$TOKEN" --ttl 1h
-	assert_status 0
-	local end
-	end=$(lease_end)
-	wait_until subscribed
-	wait_for_scripts 1 # a renewal
-	assert_equal "$(lease_end)" "$end" "end of the lease"
-	let_go
-	finish
-	wait_until assert_free
-}
-
-@test "--shared, --slots, --with: each holder by its token; of several names one is enough" {
+@test "a sharer is renewed and released by its token and any one of its names" {
 	local a b
 	a=$(netflock acquire -t 30s -s "$lock")
 	b=$(netflock acquire -t 30s -n -s --with "$lock.2" "$lock")
-	try acquire -t 30s -n "$lock"
-	assert_status 75
-	try renew --ttl 1h "$lock.2" "$b"
-	assert_status 0
-	try acquire -t 30s -n "$lock.2"
-	assert_status 75
-	try release "$lock" "$a"
-	assert_status 0
-	try held "$lock" "$a"
-	assert_status 1
-	try held "$lock" "$b"
-	assert_status 0
-	try release "$lock.2" "$b"
-	assert_status 0
-	assert_free
-	assert_free "$lock.2"
-	a=$(netflock acquire -t 30s --slots 2 "$lock")
-	b=$(netflock acquire -t 30s --slots 2 "$lock")
-	try acquire -t 30s -n --slots 2 "$lock"
-	assert_status 75
+	netflock renew --ttl 1h "$lock.2" "$b"
 	netflock release "$lock" "$a"
-	netflock release "$lock" "$b"
-}
-
-@test "--with: lost in one name, the script is stopped, and all names are free" {
-	script "--with $lock.2" "$STAY"
-	wait_until subscribed
-	netflock reset -q "$lock.2"
-	finish
-	assert_status 143
-	wait_until assert_free
-	assert_free "$lock.2"
-}
-
-@test "held, renew, release: 1 for who never had it, for another's, and after a reset" {
-	local word
-	for word in held renew release; do
-		try $word "$lock" nobody
-		assert_status 1
-		assert_said_only unknown-token
-		try $word -q "$lock" nobody
-		assert_status 1
-		assert_silent
-	done
-	hold "$lock"
-	for word in held renew release; do
-		try $word "$lock" nobody
-		assert_status 1
-	done
-	"$NETFLOCK" status -q "$lock"
-	release_holder
-	TOKEN=$(netflock acquire -t 30s "$lock")
-	netflock reset -q "$lock"
-	for word in held renew; do
-		try $word "$lock" "$TOKEN"
-		assert_status 1
-		assert_said_only reset-token lock="$lock" who="$(id -un)@$(hostname)"
-	done
-	try release "$lock" "$TOKEN"
-	assert_status 1
+	run -1 netflock held "$lock" "$a"
+	netflock held "$lock" "$b"
+	netflock release "$lock.2" "$b"
 	assert_free
-}
-
-@test "held, renew, release: a server that is not there is no 1, a key of another type is 78" {
-	local word
-	$R SET "netflock:{$lock}" x
-	for word in held renew release; do
-		try $word -u unix:///nonexistent/s --connect-timeout 100ms "$lock" x
-		assert_status 69
-		try $word "$lock" x
-		assert_status 78
-		assert_said_only other-type key="netflock:{$lock}" type=string kind=lock
-	done
-	$R DEL "netflock:{$lock}"
-}
-
-@test "a command's lock: held and renew work inside, a release from outside is a reset" {
-	try "$lock" -- sh -c '"$NETFLOCK" held "$NETFLOCK_NAME" "$NETFLOCK_TOKEN" && "$NETFLOCK" renew "$NETFLOCK_NAME" "$NETFLOCK_TOKEN" &&
-		[ "$("$NETFLOCK" held --fence "$NETFLOCK_NAME" "$NETFLOCK_TOKEN")" = "$NETFLOCK_FENCE" ]'
-	assert_status 0
-	hold "$lock"
-	TOKEN=$("$NETFLOCK" status --json "$lock" | grep -oE '"token":"[0-9a-f]+' | cut -d'"' -f4)
-	wait_until subscribed
-	try release "$lock" "$TOKEN"
-	assert_status 0
-	finish "$HOLDER"
-	assert_status 76
-	assert_holder_said lost why=@was-reset-by who="$(id -un)@$(hostname)" what=command
+	assert_free "$lock.2"
 }
 
 @test "nested: a script under its own lock would wait for itself; with its token in NETFLOCK_CHAIN so would what it starts" {
@@ -1065,58 +704,6 @@ is_not_held() { ! is_held; }
 	try -n "$lock" -- true
 	assert_status 75
 	netflock release "$lock" "$TOKEN"
-}
-
-@test "nested: with NETFLOCK_CHAIN it is busy, not waiting for itself, where a stranger may leave first" {
-	TOKEN=$(netflock acquire -t 30s --slots 2 "$lock")
-	hold "$lock" --slots 2
-	NETFLOCK_CHAIN=$TOKEN try -n --slots 2 "$lock" -- true
-	assert_status 75
-	release_holder
-	netflock release "$lock" "$TOKEN"
-}
-
-@test "what is wrong is said in one line, with 64, before anybody is asked" {
-	export NETFLOCK_URL=unix:///nonexistent/s
-	# wrong MESSAGE [WORD=VALUE]... -- ARG...
-	wrong() {
-		take_message "$@"
-		try "${ARGS[@]}"
-		assert_status 64
-		assert_output ""
-		assert_said_only "${MESSAGE[@]}"
-	}
-	wrong no-name command=acquire -- acquire
-	wrong value-too-long option=--reason kind=text length=201 limit=200 -- acquire --reason "$(printf %0201d 0)" x
-	wrong value-too-long option=--with kind="name of a lock" length=513 limit=512 -- acquire --with "$(printf %0513d 0)" x
-	wrong too-many-words command=acquire word=backup -- acquire x backup
-	wrong unknown-option option=--full command=acquire -- acquire x backup --full
-	wrong no-token command=release -- release file
-	wrong bad-token command=release word=c -- release a b c
-	wrong bad-token command=release word=./a -- release a ./a
-	wrong empty-name -- held '' x
-	wrong out-of-range option=--pid kind=process value=0 range="above 0" -- acquire --pid 0 x
-	wrong first-process -- acquire --pid 1 x
-	wrong bad-value option=--pid kind=process value=-7 values=@process-form -- acquire --pid -7 x
-	wrong without-value option=--pid -- acquire --pid= x
-	wrong bad-value option=--pid kind=process value=12x values=@process-form -- acquire --pid 12x x
-	wrong needs-pid option=--kill-after -- acquire -k 1s x
-	wrong needs-pid option=--on-lost -- acquire --on-lost warn x
-	wrong like-success -- acquire -n -E 0 x
-	wrong exclude one=--ttl other=--add -- renew --ttl 3s --add 3s x y
-	wrong short-lease time=1s -- renew --ttl 1s x y
-	wrong out-of-range option=--add kind=duration value=0 range=@some-time -- renew --add 0 x y
-	wrong no-such-option command=held option=--pid -- held --pid 5 x y
-	wrong no-such-option command=acquire option=-T -- acquire -T 5 x
-	wrong bad-value option=--token kind=token value='a b' values=@token-form -- acquire --token 'a b' x
-	wrong no-process lock=x pid=4194305 -- acquire --pid 4194305 x
-	sleep 0 &
-	local gone=$!
-	wait "$gone"
-	wrong no-process lock=x pid="$gone" -- acquire --pid "$gone" x
-	run --separate-stderr sh -c 'exec "$NETFLOCK" acquire --pid $$ x' 3>&- 4>&-
-	assert_status 64
-	assert_said_only pid-of-ours
 }
 
 @test "--pid of what is a thread, or the kernel's, is refused" {

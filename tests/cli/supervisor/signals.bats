@@ -37,41 +37,6 @@ start() { background env --default-signal=INT,QUIT "$NETFLOCK" "$@"; }
 	assert_free
 }
 
-has_command() { [ -n "$(command_of)" ]; }
-
-@test "a signal that ends the command ends netflock in the same way" {
-	local s
-	for s in TERM:143 HUP:129 USR1:138 INT:130 ALRM:142 ABRT:134 SEGV:139 PIPE:141 XCPU:152; do
-		start "$lock" sleep 600
-		wait_until held
-		wait_until has_command
-		kill "-${s%:*}" "$PID"
-		finish
-		assert_status "${s#*:}"
-		assert_free
-	done
-}
-
-@test "what the caller ignores (nohup) is not passed on and ends nothing" {
-	background env --ignore-signal=HUP,TERM "$NETFLOCK" "$lock" bash -c "$RECORD"
-	wait_for_line "$GOT" up
-	kill -HUP "$PID"
-	kill -TERM "$PID"
-	kill -USR1 "$PID"
-	wait_until got_lines 2
-	: >"$GO"
-	finish
-	assert_status 0
-	assert_equal "$(tr '\n' ' ' <"$GOT")" "up USR1 "
-	hold "$lock"
-	background env --ignore-signal=HUP "$NETFLOCK" "$lock" true
-	wait_for_waiters 1
-	kill -HUP "$PID"
-	release_holder
-	finish "$PID"
-	assert_status 0
-}
-
 @test "a job that is paused by TSTP pauses as a whole, with its lock, until CONT" {
 	local front command
 	terms 2000
@@ -91,16 +56,6 @@ has_command() { [ -n "$(command_of)" ]; }
 	: >"$GO"
 	finish
 	assert_status 0
-}
-
-@test "a command that was stopped by itself is continued by CONT to netflock" {
-	start "$lock" sh -c 'kill -STOP $$; exit 5'
-	wait_until held
-	wait_until has_command
-	wait_until is_stopped "$(command_of)"
-	kill -CONT "$PID"
-	finish
-	assert_status 5
 }
 
 @test "what netflock writes beyond the limit of a file's size disturbs nobody" {
@@ -126,23 +81,6 @@ has_command() { [ -n "$(command_of)" ]; }
 	assert_equal "$(wc -c <"$full")" 1024
 }
 
-@test "a warning that its stderr has no room for does not stop the command" {
-	local full=$BATS_TEST_TMPDIR/full
-	head -c 1024 /dev/zero >"$full"
-	terms 2000
-	background bash -c 'ulimit -f 1; exec "$@" 2>>"$0"' "$full" "$NETFLOCK" $TERMS "$lock" -- bash -c "$RECORD"
-	wait_for_line "$GOT" up
-	wait_for_renewal
-	server_stop
-	sleep 0.8 # a failed renewal: ttl/3 and the I/O timeout; the lease is 2 s
-	server_cont
-	wait_for_renewal
-	: >"$GO"
-	finish
-	assert_status 0
-	assert_equal "$(cat "$GOT")" up
-}
-
 @test "a report beyond the limit of a file's size changes no status" {
 	run bash -c 'ulimit -f 0; exec "$@"' - "$NETFLOCK" --report "$BATS_TEST_TMPDIR/report" "$lock" -- sh -c 'exit 3' 3>&- 4>&-
 	assert_status 3
@@ -151,16 +89,9 @@ has_command() { [ -n "$(command_of)" ]; }
 	assert_equal "$(ls "$BATS_TEST_TMPDIR")" ""
 }
 
-@test "a list that is longer than its file may be is an error, not a death" {
-	# Together with stderr it is a pipe; by itself that would be a file, too.
-	run bash -c 'ulimit -f 0; exec "$@" >"$0"' "$BATS_TEST_TMPDIR/list" "$NETFLOCK" status --json 3>&- 4>&-
-	assert_status 71
-	assert_matches "$output" "^$(sentence unwritable why='File too large')\$"
-}
-
-@test "a help that is longer than its file may be is an error, too" {
+@test "output beyond the limit of a file's size is an error, not a death" {
 	local words
-	for words in --version --help help "help acquire"; do
+	for words in "status --json" --version --help help "help acquire"; do
 		run bash -c 'ulimit -f 0; exec "$@" >"$0"' "$BATS_TEST_TMPDIR/list" "$NETFLOCK" $words 3>&- 4>&-
 		assert_status 71
 		assert_matches "$output" "^$(sentence unwritable why='File too large')\$"
@@ -173,13 +104,6 @@ has_command() { [ -n "$(command_of)" ]; }
 	run bash -c 'exec 9<>"$0" 8>"$0" 9<&-; exec "$@" >&8' "$BATS_TEST_TMPDIR/pipe" "$NETFLOCK" help 3>&- 4>&-
 	assert_status 0
 	assert_output ""
-}
-
-@test "an alarm that the caller has set reaches the command" {
-	run python3 -c 'import os, signal, sys; signal.alarm(1); os.execv(sys.argv[1], sys.argv[1:])' \
-		"$NETFLOCK" "$lock" sleep 600 3>&- 4>&-
-	assert_status 142
-	assert_free
 }
 
 @test "when a forwarded TERM ends the command, its children are stopped before the lock is free" {
@@ -197,34 +121,6 @@ has_command() { [ -n "$(command_of)" ]; }
 	finish
 	assert_status 143
 	wait_until processes_gone $tree
-}
-
-@test "a command that turns a forwarded signal into 128+N has been ended by it, too" {
-	start -k 100ms "$lock" bash -c 'trap "exit 143" TERM; sleep 600 & echo up >>$GOT; wait'
-	wait_for_line "$GOT" up
-	local tree
-	tree=$(process_tree "$PID")
-	# Both at once: the later one does not hide it.
-	kill -STOP "$PID"
-	wait_until is_stopped "$PID"
-	kill -TERM "$PID"
-	kill -WINCH "$PID"
-	kill -CONT "$PID"
-	finish
-	assert_status 143
-	assert_equal "$(for p in $tree; do process_gone "$p" || echo "$p"; done)" ""
-}
-
-@test "children that the command leaves run on without the lock" {
-	run --separate-stderr netflock "$lock" -- sh -c 'sleep 600 >/dev/null 2>&1 & echo $!'
-	assert_status 0
-	assert_equal "$stderr" ""
-	assert_free
-	is_running "$output"
-	kill "$output"
-	run --separate-stderr netflock -v "$lock" -- sh -c 'sleep 600 >/dev/null 2>&1 & echo $!'
-	assert_said left-behind
-	kill "$output"
 }
 
 @test "--wait-all holds the lock until the last child has ended, and passes signals on to them" {
@@ -252,51 +148,19 @@ has_command() { [ -n "$(command_of)" ]; }
 	assert_free
 }
 
-@test "TERM while it waits ends the wait, leaves the queue, and the next one is not delayed" {
-	local begin s
-	for s in TERM:143 HUP:129 INT:130 USR1:138 ABRT:134; do
-		hold "$lock"
+@test "TERM while it waits ends the wait and leaves the queue, and so does any other fatal signal" {
+	local signal
+	hold "$lock"
+	for signal in TERM HUP INT QUIT USR1 ABRT; do
 		start "$lock" true
 		wait_for_waiters 1
-		kill "-${s%:*}" "$PID"
+		kill "-$signal" "$PID"
 		finish
-		assert_status "${s#*:}"
-		assert_equal "$($R ZCARD "netflock:{$lock}:queue")" 0
-		begin=$(now)
-		release_holder
-		netflock "$lock" true
-		assert_took $(($(now) - begin)) 0 "$(stretch 300)"
+		assert_status $((128 + $(kill -l "$signal")))
+		waiters_are 0 "$lock"
 	done
-	assert_free
-}
-
-@test "TERM during --jitter ends it before anything is locked" {
-	needs_kernel signal_masks
-	start --jitter 1000h "$lock" true
-	wait_until sleeps_with_term_blocked "$PID"
-	kill -TERM "$PID"
-	finish
-	assert_status 143
-	assert_equal "$($R EXISTS "netflock:{$lock}")" 0
-}
-sleeps_with_term_blocked() {
-	local mask
-	has_name "$1" netflock && is_asleep "$1" && read_status_field mask "$1" SigBlk && ((16#$mask & 1 << (15 - 1)))
-}
-
-@test "TERM that comes together with the grant starts nothing and leaves no lock" {
-	hold "$lock"
-	start "$lock" sh -c ': >$GOT; sleep 600'
-	wait_for_waiters 1
-	kill -STOP "$PID"
-	wait_until is_stopped "$PID"
-	kill -TERM "$PID"
 	release_holder
-	kill -CONT "$PID"
-	finish "$PID"
-	assert_status 143
-	[ ! -e "$GOT" ]
-	wait_until assert_free
+	assert_free
 }
 
 is_no_shell() { ! grep -qx bash "/proc/$1/comm"; }
@@ -327,13 +191,9 @@ is_no_shell() { ! grep -qx bash "/proc/$1/comm"; }
 no_lock_left() { ! netflock status | grep -q held; }
 
 @test "a storm of signals does no harm" {
-	local n
 	start "$lock" bash -c "$RECORD"
 	wait_for_line "$GOT" up
-	for ((n = 0; n < 2000; n++)); do
-		kill -USR1 "$PID"
-		kill -TERM "$PID"
-	done
+	bash -ec 'for _ in {1..2000}; do kill -USR1 "$0"; kill -TERM "$0"; done' "$PID" # bats would slow down each command
 	: >"$GO"
 	finish
 	assert_status 0

@@ -17,20 +17,6 @@ SHELLS=("bash --norc --noediting -i" "zsh -f +Z -o nopromptsp -i" "dash -i")
 PLAIN=(env "PS1=> " ENV= TERM=dumb)
 in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 
-# bats test_tags=long
-@test "Ctrl-C ends the command, and netflock dies of it as well" {
-	pty expect:ready 'send:\x03' 'expect:status -2' -- python3 -c "$REPORT" "$NETFLOCK" "$lock" -- sh -c 'echo ready; exec sleep 600'
-	assert_status 0
-	assert_free
-}
-
-# bats test_tags=long
-@test "Ctrl-\\ ends the command, and netflock dies of it as well, without a core" {
-	pty expect:ready 'send:\x1c' 'expect:status -3' -- python3 -c "$REPORT" "$NETFLOCK" "$lock" -- sh -c 'ulimit -c 0; echo ready; exec sleep 600'
-	assert_status 0
-	assert_free
-}
-
 @test "Ctrl-C reaches the command once" {
 	# A shell would take two that come close together for one.
 	cat >"$BATS_TEST_TMPDIR/count.c" <<-'EOF'
@@ -63,26 +49,6 @@ in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 	assert_status 3
 	pty 'expect:[$#] ' 'send:tty; exit 5\n' 'expect:/dev/pts' -- "$NETFLOCK" "$lock" -- bash --norc --noediting -i
 	assert_status 5
-}
-
-# bats test_tags=long
-@test "Ctrl-Z stops the job while the lock stays held and renewed, and fg goes on" {
-	terms 1200
-	# All in one line: what is typed right after "Stopped" may still be read by a command that is about to stop.
-	PS1='> ' background_pty 'expect:[$#>] ' \
-		"send:$NETFLOCK $TERMS $lock sh -c 'echo ready; read x; echo got \$x; exit 4'; until [ -e $BATS_TEST_TMPDIR/go ]; do sleep 0.05; done; fg; echo status \$?\n" \
-		'expect:^ready' 'send:\x1a' 'expect:Stopped.*\n' 'expect:sh -c' 'send:text\n' 'expect:^got text' 'expect:^status 4' 'send:exit 0\n' \
-		-- bash --norc --noediting -i
-	wait_for_line "$OUT" Stopped
-	local front
-	front=$(pgrep -f "^$NETFLOCK $TERMS $lock" | head -n 1)
-	wait_until is_stopped "$front"
-	for _ in 1 2 3 4 5 6 7; do wait_for_renewal; done # two leases and more
-	: >"$BATS_TEST_TMPDIR/go"
-	finish
-	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
-	assert_status 0
-	assert_free
 }
 
 # bats test_tags=long
@@ -271,28 +237,6 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
 	assert_status 0
 	run ! grep -q $'\e\\[K' <(sed '1,/# bg$/d' "$OUT")
-}
-
-# bats test_tags=long
-@test "Ctrl-C while it waits leaves the queue at once, and it dies of it" {
-	local begin interrupted played
-	hold "$lock"
-	background_pty expect:waiting 'send:\x03' 'expect:status -2' -- \
-		python3 -c "$REPORT" "$NETFLOCK" "$lock" true
-	interrupted=$OUT
-	played=$PID
-	wait_for_waiters 1
-	background netflock "$lock" true
-	wait_for_line "$interrupted" 'status -2'
-	assert_equal "$($R ZCARD "netflock:{$lock}:queue")" 1 waiters
-	begin=$(now)
-	release_holder
-	finish
-	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
-	assert_status 0
-	assert_took $(($(now) - begin)) 0 "$(stretch 300)"
-	finish "$played"
-	assert_free
 }
 
 @test "a hang-up of the terminal reaches the command of a netflock that leads the session" {

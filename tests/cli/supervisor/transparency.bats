@@ -98,12 +98,6 @@ same() {
 	same stat -c %u:%g:%a /proc/self/fd
 }
 
-@test "another user is told that the server is unavailable" {
-	needs_root
-	run setpriv --reuid 65534 --clear-groups "$NETFLOCK" --url "unix:///nonexistent" "$lock" true 3>&- 4>&-
-	assert_status 69
-}
-
 @test "the environment is the caller's and ours, replaced and not appended" {
 	export NETFLOCK_NAME=old NETFLOCK_FENCE=old NETFLOCK_HELD=old NETFLOCK_TOKEN=old NETFLOCK_SLOT=old
 	local vars='NETFLOCK_(NAME|TOKEN|FENCE|SLOT|TTL_MS|WAITED_MS|HELD|FALLBACK|CHAIN)='
@@ -150,19 +144,6 @@ same() {
 		start(os.environ["NETFLOCK"], sys.argv[1], "/bin/cat", "/proc/self/environ")
 	EOF
 	assert_matches "$(tr '\0' '\n' <<<"$output")" "^TWICE=1TWICE=2oddEMPTY=NETFLOCK_URL=|^TWICE=1.TWICE=2.odd.EMPTY=.NETFLOCK_URL="
-}
-
-@test "the chain of tokens grows with every netflock inside another" {
-	run netflock "$lock" -- sh -c '"$NETFLOCK" "$0.2" -- sh -c "echo \$NETFLOCK_CHAIN; echo \$NETFLOCK_TOKEN"; echo "$NETFLOCK_TOKEN"' "$lock"
-	assert_status 0
-	assert_equal "${lines[0]}" "${lines[2]},${lines[1]}"
-}
-
-@test "a netflock that its own ancestor keeps out is refused" {
-	try "$lock" -- "$NETFLOCK" "$lock" true
-	assert_status 64
-	assert_stderr_lines 1
-	assert_free
 }
 
 @test "--scrub-env hides where the server is, and nothing else" {

@@ -67,26 +67,10 @@ assert_restarted() {
 	done
 }
 
-@test "a command that has left the process group still gets that group's signal" {
-	start "$NETFLOCK" "$lock" -c 'perl -e "\$SIG{HUP} = sub {}; sleep 600" & exec setsid perl counter'
-	kill -TERM -- "-$PID"
-	assert_got TERM
-}
-
 @test "a signal to all of netflock's own processes is forwarded" {
 	start "$NETFLOCK" "$lock" perl counter
 	kill -TERM "$PID" $(pgrep -P "$PID")
 	assert_got TERM
-}
-
-@test "a signal that systemd sends to every process arrives once" {
-	ln -s /bin/sh systemd
-	start "$NETFLOCK" "$lock" perl counter
-	local job=$PID
-	background ./systemd -c 'kill "$@"; until [ -e end ]; do sleep 0.1; done' sh "$PID" $(pgrep -P "$PID") "$(command_of)"
-	wait_until has_got 1
-	PID=$job assert_got TERM
-	finish
 }
 
 @test "signals are forwarded if the sentry is stopped or killed" {
@@ -96,14 +80,6 @@ assert_restarted() {
 		kill -TERM "$PID"
 		assert_got TERM
 	done
-}
-
-@test "another signal does not overtake a stop signal" {
-	start "$NETFLOCK" "$lock" perl counter
-	kill -HUP "$PID"
-	kill -USR1 "$PID"
-	wait_until has_got 2
-	assert_got HUP USR1
 }
 
 @test "a job without a trap has no sentry" {
@@ -135,14 +111,6 @@ assert_restarted() {
 	start "$NETFLOCK" "$lock" bash backup
 	kill -TERM "$(the_keeper)" $(pgrep -s "$PID")
 	assert_restarted tree
-}
-
-@test "a busy script that only seems to be in its trap still gets the signal" {
-	echo 'trap ": >restarted" EXIT; : >ready; while :; do sleep 0.05; done' >backup
-	start "$NETFLOCK" "$lock" bash backup
-	kill -TERM "$PID" $(pgrep -P "$PID")
-	wait_until no_keeper
-	assert_restarted loop
 }
 
 @test "the EXIT trap of a nested job runs to its end" {

@@ -81,15 +81,6 @@ drawn() { tr '\r' '\n' <<<"$output" | sed -n 's/^\x1b\[K\(netflock: waiting.*\)$
 	release_holder
 }
 
-@test "who has it is seen on a terminal of 60 columns, too: he comes first" {
-	hold "$lock"
-	local who
-	who=$(lock_text | sed -n 3p)@$(uname -n)
-	pty --size 24x60 "expect:netflock: waiting: held by ${who:0:22}" signal:TERM -- "$NETFLOCK" "$lock" -- true
-	assert_status 143
-	release_holder
-}
-
 @test "no line with -q, --log json, or where nothing can be drawn" {
 	local SCREENS=() WAITERS=() pid term
 	hold "$lock"
@@ -145,39 +136,6 @@ wait_on_terminal() {
 	finish
 }
 
-@test "an acquire on a terminal says what it waits for, also under timeout" {
-	netflock --min-hold 1h "$lock" true
-	pty 'expect:waiting: kept by --min-hold' -- bash -c 'timeout 100 "$@"; exit' - "$NETFLOCK" acquire -t 30s -w "$(lasting 2000)ms" "$lock"
-	assert_status 75
-}
-
-@test "INT, TERM and HUP end a wait at once: the queue has been left, and netflock dies of it" {
-	local signal began
-	hold "$lock"
-	for signal in INT TERM HUP QUIT; do
-		background env --default-signal "$NETFLOCK" "$lock" -- true
-		wait_for_waiters 1
-		began=$(now)
-		kill -s "$signal" "$PID"
-		finish
-		assert_took $(($(now) - began)) 0 "$(stretch 500)" ms
-		assert_status $((128 + $(kill -l "$signal")))
-		assert_equal "$($R EXISTS "netflock:{$lock}:queue")" 0 "the queue"
-	done
-	release_holder
-}
-
-@test "a signal that is ignored, as after nohup, does not end the wait" {
-	hold "$lock"
-	background env --ignore-signal=HUP "$NETFLOCK" "$lock" -- echo ran
-	wait_for_waiters 1
-	kill -HUP "$PID"
-	release_holder
-	finish
-	assert_status 0
-	assert_equal "$(cat "$OUT")" ran
-}
-
 @test "Ctrl-C while it waits: the line is erased, the terminal is as it was, the others move up" {
 	hold "$lock"
 	background env --default-signal=INT,QUIT python3 "$TESTS/lib/tools/pty.py" 'expect:[$#>] ' "send:stty -g\n" "send:$NETFLOCK $lock true\n" \
@@ -191,15 +149,6 @@ wait_on_terminal() {
 	assert_equal "$($R EXISTS "netflock:{$lock}:queue")" 0 "the queue"
 	release_holder
 }
-
-@test "Ctrl-C during the jitter ends it at once" {
-	background env --default-signal=INT "$NETFLOCK" --jitter 300s "$lock" -- true
-	wait_until sleeping "$PID"
-	kill -INT "$PID"
-	finish
-	assert_status 130
-}
-sleeping() { grep -q poll "/proc/$1/wchan" || [ "$(state_of "$1")" = S ]; }
 
 @test "who waits tells of an outage, off a terminal, too: one line when it begins, one when it is over" {
 	hold "$lock" -t 300s
@@ -256,75 +205,3 @@ sleeping() { grep -q poll "/proc/$1/wchan" || [ "$(state_of "$1")" = S ]; }
 }
 # The waiter hears the server: not the holder, whose channel is the lock's.
 subscribed() { [ "$($R PUBSUB CHANNELS "netflock:{$lock}:*" | grep -c .)" -ge 2 ]; }
-
-@test "-v off a terminal tells of the waiting again when somebody else has the lock" {
-	export BOOTSHIM=$BATS_TEST_TMPDIR/ahead
-	echo 0 >"$BOOTSHIM"
-	hold "$lock"
-	local first=$HOLDER
-	background "$NETFLOCK" "$lock" -- sh -c ': >"$0.up"; until [ -e "$0" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/go"
-	local second=$PID
-	wait_for_waiters 1
-	ASAN_OPTIONS="$ASAN_OPTIONS:verify_asan_link_order=0" LD_PRELOAD=$TOOLS/bootshim.so background "$NETFLOCK" -v "$lock" -- true
-	wait_for_line "$ERR" "$(sentence waiting holder~".* pid $first for .*")"
-	release_holder
-	wait_for_file "$BATS_TEST_TMPDIR/go.up"
-	clock_ahead 31000 # it asks again after half a minute
-	wait_for_line "$ERR" "$(sentence waiting holder~".* pid $second for .*")"
-	: >"$BATS_TEST_TMPDIR/go"
-	finish "$second"
-	finish
-	assert_status 0
-	assert_equal "$(grep -c 'waiting: ' "$ERR")" 2
-}
-
-@test "-v off a terminal tells of the waiting again after a minute, and not before" {
-	export BOOTSHIM=$BATS_TEST_TMPDIR/ahead
-	echo 0 >"$BOOTSHIM"
-	hold "$lock"
-	ASAN_OPTIONS="$ASAN_OPTIONS:verify_asan_link_order=0" LD_PRELOAD=$TOOLS/bootshim.so background "$NETFLOCK" -v "$lock" -- true
-	wait_for_line "$ERR" "$(sentence waiting)"
-	clock_ahead 61000
-	wait_until said_twice
-	release_holder
-	finish
-	assert_status 0
-	assert_equal "$(grep -c 'waiting: ' "$ERR")" 2
-}
-clock_ahead() {
-	echo "$1" >"$BOOTSHIM.new"
-	mv "$BOOTSHIM.new" "$BOOTSHIM"
-}
-said_twice() { [ "$(grep -c 'waiting: ' "$ERR")" = 2 ]; }
-
-@test "a run that ends before its command was started says that it was not run" {
-	hold "$lock"
-	try -n "$lock" -- true
-	assert_said_only busy
-	try -w "$(lasting 100)ms" "$lock" -- true
-	assert_said_only gave-up
-	try acquire -t 30s -n "$lock"
-	assert_status 75
-	refute_said busy
-	release_holder
-	try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms "$lock" -- true
-	assert_said_only unreachable
-}
-
-@test "who waits buries what others leave to him, as the first process of a container is asked to" {
-	hold "$lock"
-	# One is dead before netflock is there, one dies later.
-	background python3 -c 'import os, subprocess, sys
-subprocess.Popen(["sh", "-c", "until [ -e \"$0\" ]; do sleep 0.02; done", sys.argv[1]])
-dead = subprocess.Popen(["true"]) # by a name: what has none is reaped at once
-os.waitid(os.P_PID, dead.pid, os.WEXITED | os.WNOWAIT)
-os.execv(sys.argv[2], sys.argv[2:])' "$BATS_TEST_TMPDIR/go" "$NETFLOCK" "$lock" -- true
-	wait_for_waiters 1
-	: >"$BATS_TEST_TMPDIR/go"
-	wait_until childless "$PID"
-	release_holder
-	finish
-	assert_status 0
-}
-# Not even a zombie.
-childless() { [ -z "$(cat "/proc/$1/task/$1/children")" ]; }

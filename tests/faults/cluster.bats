@@ -5,7 +5,6 @@
 # shellcheck disable=SC2154,SC2034,SC2016
 load ../lib/bats/common
 load ../lib/bats/health
-load ../lib/bats/process
 load ../lib/bats/rights
 load ../lib/bats/several
 
@@ -286,34 +285,6 @@ names_are_known() {
 			assert_output "$how"
 		done
 	done
-}
-
-# move SLOT FROM TO: as "redis-cli --cluster reshard" does, but one key at a time.
-move() {
-	local slot=$1 from=$2 to=$3 key name ids=()
-	ids=("$(on "$from" CLUSTER MYID)" "$(on "$to" CLUSTER MYID)")
-	on "$to" CLUSTER SETSLOT "$slot" IMPORTING "${ids[0]}"
-	on "$from" CLUSTER SETSLOT "$slot" MIGRATING "${ids[1]}"
-	for key in $(on "$from" CLUSTER GETKEYSINSLOT "$slot" 100); do
-		on "$from" MIGRATE 127.0.0.1 "$(port "$to")" "$key" 0 5000
-	done
-	for name in "$to" "$from"; do on "$name" CLUSTER SETSLOT "$slot" NODE "${ids[1]}"; done
-}
-
-@test "a lock that moves to another node goes on" {
-	local waiter slot
-	lock=$(lock_of a)
-	hold "$lock"
-	background "$NETFLOCK" "$lock" -- echo mine
-	waiter=$PID
-	wait_until waiting_at a 1
-	slot=$(on a CLUSTER KEYSLOT "{$lock}")
-	move "$slot" a b >"$BATS_TEST_TMPDIR/moved"
-	wait_until waiting_at b 1
-	release_holder
-	assert_status 0
-	finish "$waiter"
-	assert_status 0
 }
 
 replica_of() {

@@ -4,7 +4,6 @@
 # The address leads to another server from now on: a replica was promoted, and the old master lives on as its replica.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2016
 load ../lib/bats/common
-load ../lib/bats/process
 load ../lib/bats/second
 
 setup_file() {

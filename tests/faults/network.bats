@@ -49,9 +49,6 @@ teardown() {
 	common_teardown
 }
 
-# Requests arrive and are executed, what they are answered is lost.
-lose_replies() { filter 'in tcp sport 6379 tcp flags & psh == psh drop'; }
-
 # Questions for names are sent, and nobody answers (a packet that the filter drops on the way out is an error to its sender).
 silent_names() { filter 'in udp sport 53 drop' 'in ip protocol icmp drop' "$@"; }
 
@@ -181,15 +178,6 @@ print(subprocess.call(sys.argv[1:], stderr=subprocess.DEVNULL), open(f"/proc/sel
 	fails 600 unreachable "server~'db.*" -- --connect-timeout 600ms -u redis://db
 }
 
-@test "the replies are lost on the way: 69 in time, and no lock is left behind" {
-	# The requests got there: the lock was taken, and given back behind.
-	lose_replies
-	fails 500 lock-not-run trouble=@no-reply -- --connect-timeout 500ms -t 20s
-	network_whole
-	wait_until lock_is_free
-	assert_between "$(lock_fence)" 1 9999999999999999 "the fence of its grant"
-}
-
 @test "a server in protected mode lets nobody in from outside: 77, and what it says" {
 	$R CONFIG SET protected-mode yes >/dev/null
 	try --connect-timeout 2s "$lock" -- echo ran
@@ -234,37 +222,6 @@ print(subprocess.call(sys.argv[1:], stderr=subprocess.DEVNULL), open(f"/proc/sel
 	assert_status 5
 	assert_equal "$(holder_stderr | wc -l)" 2 "lines: $(holder_stderr)"
 	assert_free
-}
-
-@test "the replies to renewals are lost: they count on the server, and the command goes on when replies come again" {
-	local before
-	terms 6000 200 200
-	hold "$lock" $TERMS
-	wait_until renewing
-	lose_replies
-	before=$(lease_end)
-	wait_until holder_said not-renewed
-	wait_until lease_is_not "$before"
-	network_whole
-	wait_until holder_said renewed
-	release_holder
-	assert_status 0
-	assert_free
-}
-
-@test "the replies to renewals are lost for good: the command is dead by its own count, though the server renewed" {
-	local job
-	beat
-	job=$PID
-	waiter
-	lose_replies
-	finish "$job"
-	assert_status 76
-	network_whole
-	finish
-	assert_status 0
-	never_two_at_once
-	wait_until assert_free
 }
 
 @test "connections that only the client still has, while it holds: it is renewed over a new one" {

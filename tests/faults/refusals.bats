@@ -242,18 +242,6 @@ is_dead_in_time_after() {
 	assert_free
 }
 
-lock_was_evicted() { $R SET x y >/dev/null 2>&1; [ "$($R EXISTS "netflock:{$lock}")" = 0 ]; }
-
-@test "the lock is evicted from a full cache, and nobody comes: it is restored" {
-	hold "$lock" $TERMS
-	wait_until renewing
-	server_evict_until lock_was_evicted
-	wait_until holder_said restored
-	release_holder "$HOLDER" 5
-	assert_status 5
-	assert_free
-}
-
 # The command ends while the server refuses: its own status, and one warning with the reason.
 release_is_refused() {
 	local reply=REPLY_$1

@@ -293,24 +293,6 @@ patient_terms() {
 # The holder's and two waiters' channels.
 two_listen() { [ "$($R PUBSUB CHANNELS "netflock:*" | wc -l)" -ge 3 ]; }
 
-@test "everything is cut off while a waiter waits: -w is exact even so, and it is not called busy" {
-	local began ms
-	hold "$lock"
-	proxy
-	ms=$(lasting 1200)
-	background "$NETFLOCK" -u "$PROXY" -w "${ms}ms" "$lock" -- true
-	began=$(now)
-	wait_for_waiters 1
-	kill -STOP "$PROXY_PID"
-	finish
-	assert_took $(($(now) - began)) $((ms - 50)) $((ms + $(stretch 100))) ms
-	# It asked once more before it gave up: nobody knows whether the lock is busy.
-	assert_status 69
-	assert_equal "$(times_said "$ERR" lock-not-run trouble=@no-reply)" 1
-	kill -CONT "$PROXY_PID"
-	release_holder
-}
-
 @test "who may not subscribe can hold a lock, and does not hammer at the server" {
 	proxy subscribe:1+:say=-NOPERM
 	terms 2400

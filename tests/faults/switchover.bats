@@ -5,7 +5,6 @@
 # The Sentinels are scripted, so that each test meets one exact moment.  tests/faults/drill has real ones under load.
 # shellcheck disable=SC2154,SC2034,SC2016
 load ../lib/bats/common
-load ../lib/bats/process
 load ../lib/bats/several
 
 setup_file() {

@@ -22,7 +22,7 @@ PATIENT="-t 5m --io-timeout 30s"
 	fi
 }
 
-# bats test_tags=descriptor
+# bats test_tags=descriptor,own-code
 @test "a descriptor's lock outlasts its ttl, and is released when the last copy is closed" {
 	use_file
 	terms 1200
@@ -72,7 +72,7 @@ PATIENT="-t 5m --io-timeout 30s"
 	assert_status 0
 }
 
-# bats test_tags=descriptor
+# bats test_tags=descriptor,own-code
 @test "reset stops the holders of a descriptor and their children, but no daemon that has closed it" {
 	needs_kernel lock_lists
 	local holder step

@@ -54,6 +54,7 @@ load contract
 	assert_available
 }
 
+# bats test_tags=own-code
 @test "of twenty runs that try at the same moment, one acquires the lock and the others find it busy" {
 	local pid pids=() statuses=()
 	mkfifo "$BATS_TEST_TMPDIR/end"
@@ -88,7 +89,7 @@ at_most_one_left() {
 	assert_equal "$(cat "$BATS_TEST_TMPDIR"/background.*.out | sort | uniq -c | xargs)" "8 began 8 whole"
 }
 
-# bats test_tags=server
+# bats test_tags=server,own-code
 @test "a command that runs longer than the ttl keeps the lock" {
 	terms 1200
 	hold "$lock" $AS $TERMS
@@ -119,6 +120,7 @@ at_most_one_left() {
 	assert_equal "$(<"$JOB_OUT") $(xargs <"$RESULT")" "up ran 0" "output of the job, and of its child"
 }
 
+# bats test_tags=own-code
 @test "the next command starts only after the last worker of a command that was killed" {
 	export PROGRESS=$BATS_TEST_TMPDIR/progress
 	start_job 'echo $$; (trap "" TERM; exec "$TOOLS/worker" plain "$PROGRESS"); true' -k 200ms
@@ -143,6 +145,7 @@ at_most_one_left() {
 	assert_status 0
 }
 
+# bats test_tags=own-code
 @test "a missing program is looked up again once a busy lock is acquired" {
 	local program=$BATS_TEST_TMPDIR/program
 	try run $AS "$lock" "$program"

@@ -28,6 +28,7 @@ make_job() {
 	assert_equal "$status $output" "0 ran"
 }
 
+# bats test_tags=own-code
 @test "a job may run itself under a second lock that looks like a subcommand" {
 	make_job
 	try $AS "$lock" -- "$NETFLOCK" $PATIENT log "$lock"

@@ -59,7 +59,7 @@ ttls() {
 	assert_all_idle
 }
 
-# bats test_tags=server
+# bats test_tags=server,own-code
 @test "a run without its server, on a fallback or after a loss uses almost no processor time" {
 	local ttl nowhere name=$lock
 	nowhere="$(as_without_servers) --connect-timeout 50ms"

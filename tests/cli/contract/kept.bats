@@ -11,6 +11,7 @@ linger() {
 	assert_said_in "$ERR" kept-detached processes="$SURVIVOR (sleep)"
 }
 
+# bats test_tags=own-code
 @test "a detached process keeps the lock beyond a lease, until it ends" {
 	linger
 	try run $AS $TERMS -w "$((TTL + RENEWAL))ms" "$lock" true
@@ -30,7 +31,7 @@ linger() {
 	wait_until no_keeper
 }
 
-# bats test_tags=server
+# bats test_tags=server,own-code
 @test "reset --now and a lost lock leave a detached process running" {
 	for way in "netflock reset $AS -q --now $lock" vanish; do
 		linger
@@ -42,7 +43,7 @@ linger() {
 	done
 }
 
-# bats test_tags=server
+# bats test_tags=server,own-code
 @test "a lost lock stops the step of a failed job" {
 	terms 1500
 	background "$NETFLOCK" run $AS $TERMS "$lock" -c 'sleep 600 & echo $!; exit 143'
@@ -54,7 +55,7 @@ linger() {
 	process_gone "$(<"$OUT")"
 }
 
-# bats test_tags=pid
+# bats test_tags=pid,own-code
 @test "a release in the trap of a killed script does not free the lock beside its step" {
 	background bash -c 'token=$("$NETFLOCK" acquire $1 --stop-timeout 10m --pid $$ "$0") || exit
 		trap "\"$NETFLOCK\" release $1 $0 $token" EXIT; env --ignore-signal=TERM sh -c "echo \$\$; exec sleep 600"; true' "$lock" "$AS"

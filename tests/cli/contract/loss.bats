@@ -13,7 +13,7 @@ load contract
 	assert_available
 }
 
-# bats test_tags=server
+# bats test_tags=server,own-code
 @test "a lost lock stops the command with --signal, and kills it and its children after -k" {
 	local tree
 	terms 1200
@@ -36,7 +36,7 @@ load contract
 	assert_lease 500000 600000
 }
 
-# bats test_tags=key
+# bats test_tags=key,own-code
 @test "a holder whose key has another type now is stopped, also on a full server, and leaves that key alone" {
 	local memory
 	terms 1200
@@ -62,7 +62,7 @@ load contract
 	assert_status 76
 }
 
-# bats test_tags=server
+# bats test_tags=server,own-code
 @test "when the servers stop answering, the command is dead before the lease ends, even if it ignores TERM" {
 	local stopped beats=$BATS_TEST_TMPDIR/beats
 	terms 1200
@@ -76,6 +76,7 @@ load contract
 	assert_between "$(last_beat "$beats")" 0 $((stopped + KILL_AT + $(lag))) "the command's last sign of life, in ms since boot"
 }
 
+# bats test_tags=own-code
 @test "--max-runtime stops the command with --signal, kills it after -k, and releases the lock" {
 	start_job 'trap "echo USR1" USR1; echo up; while :; do sleep 1000 & wait; done' -T "$(lasting 300)ms" --signal USR1 -k 200ms
 	finish_job 124
@@ -97,6 +98,7 @@ load contract
 	done
 }
 
+# bats test_tags=own-code
 @test "after kill -9 of the front and the keeper together, the command is dead and the lock is free within its ttl" {
 	local keeper killed
 	terms 1200

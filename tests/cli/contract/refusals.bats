@@ -26,12 +26,12 @@ assert_all_fail() {
 	done
 }
 
-# bats test_tags=server
+# bats test_tags=server,own-code
 @test "without a server every subcommand exits 69" {
 	assert_all_fail 69 $(as_without_servers) --connect-timeout 50ms
 }
 
-# bats test_tags=server
+# bats test_tags=server,own-code
 @test "with a wrong password every subcommand exits 77, and the holder keeps the lock" {
 	hold "$lock" $AS
 	add_guest

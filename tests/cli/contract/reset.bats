@@ -163,6 +163,7 @@ interrupt() {
 	assert_status 0
 }
 
+# bats test_tags=own-code
 @test "reset and --replace stop the command with its --signal, and the run exits 76 though the command exits 0" {
 	local how
 	terms 1500
@@ -175,6 +176,7 @@ interrupt() {
 	done
 }
 
+# bats test_tags=own-code
 @test "reset and --replace kill a command that ignores the signal after its -k" {
 	local how began
 	terms 1500

@@ -106,7 +106,7 @@ acquire() {
 	assert_available --token web1
 }
 
-# bats test_tags=pid
+# bats test_tags=pid,own-code
 @test "a script that waited behind a holder with the same token is stopped when it loses the lock" {
 	needs_kernel pidfd
 	local first cause
@@ -132,7 +132,7 @@ acquire() {
 	done
 }
 
-# bats test_tags=lease
+# bats test_tags=lease,own-code
 @test "renew --add does not change the length of later renewals" {
 	local left
 	acquire -t 30s --token web1
@@ -166,7 +166,7 @@ acquire() {
 }
 
 # In ms, they overflow 64 bits of nanoseconds, the 14 digits that Lua prints, and nearly Redis' own clock.
-# bats test_tags=key
+# bats test_tags=key,own-code
 @test "the token commands, status and a waiter work with any expiry that Redis accepts" {
 	local ms hour=3600000
 	for ms in 9999999999000 200000000000000 9000000000000000000; do

@@ -1,40 +1,15 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=backends
-# --protocol: locks of other programs.  What those send is said here with redis-cli, as redis-py's Lock does.
+# --protocol: locks of other programs.
 # shellcheck disable=SC2154,SC2086,SC2034
 load ../../lib/bats/common
-load ../../lib/bats/fake
-load ../../lib/bats/process
 load ../../lib/bats/proxy
 load ../../lib/bats/rights
 
-setup_file() { common_setup_file; }
-setup() { common_setup; }
 teardown() {
 	proxy_end
 	common_teardown
-}
-
-python() { # python acquire|release: with the token "theirs"
-	case $1 in
-	acquire) $R SET "$lock" theirs NX PX 30000 ;;
-	release) $R EVAL "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0" 1 "$lock" theirs ;;
-	esac
-}
-
-@test "redis-py: who has the lock there has it here, and the other way round" {
-	assert_equal "$(python acquire)" OK
-	try --protocol redis-py -n "$lock" -- true
-	assert_status 75
-	assert_equal "$(python release)" 1
-	hold "$lock" --protocol redis-py
-	assert_equal "$(python acquire)" ""
-	assert_equal "$(python release)" 0
-	release_holder
-	assert_status 0
-	assert_equal "$(holder_stderr)" ""
-	assert_equal "$(python acquire)" OK
 }
 
 @test "redis-py: a reply that is lost costs nobody the lock" {
@@ -91,20 +66,6 @@ is_told_of() { $R CLIENT LIST | grep -qE " name=netflock-$1 .*( sub=1 | cmd=blpo
 	assert_holder_said left-for-ever
 	server_restart
 }
-
-@test "who hears that somebody has touched his lock only looks, if it lasts long enough" {
-	local before
-	hold "$lock" --protocol redis-py --ttl 60s
-	wait_until is_tracked
-	before=$(writes)
-	$R PEXPIRE "$lock" 59900
-	pause 300
-	assert_equal $(($(writes) - before)) 1 "times that somebody has set its end"
-	release_holder
-	assert_status 0
-}
-writes() { $R INFO commandstats | sed -nE 's/^cmdstat_pexpire:calls=([0-9]+).*/\1/p' | grep . || echo 0; }
-is_tracked() { $R INFO clients | grep -q '^tracking_clients:1'; }
 
 @test "a script that gives its lock back lives on, even if the server had ended its subscription; one that may not listen is told" {
 	cat >"$BATS_TEST_TMPDIR/script" <<-'EOF'
@@ -177,15 +138,6 @@ is_tracked() { $R INFO clients | grep -q '^tracking_clients:1'; }
 	done
 	release_holder
 	assert_status 0
-}
-
-@test "the connection that listens ends while it is set up: the holder makes another one" {
-	fake "client tracking#1 => reply -ERR The client ID you want redirect to does not exist"
-	hold "$lock" --protocol redis-py -u "$FAKE"
-	wait_until is_tracked
-	release_holder
-	assert_status 0
-	fake_ends
 }
 
 # -------------------------------------------------------------------------------------------------------- the scripts

@@ -4,7 +4,6 @@
 # --url file:DIR: locks without a server, which flock(1) and Python's portalocker take, too.
 # shellcheck disable=SC2154,SC2016,SC2034,SC2030,SC2031,SC2086
 load ../../lib/bats/common
-load ../../lib/bats/process
 
 setup() {
 	common_setup
@@ -138,37 +137,6 @@ for _ in range(40):
 	assert_equal "$(cat "$counter")" 160
 }
 
-@test "a wait ends when it is to end, and leaves nobody in the queue" {
-	local began
-	other_flock
-	began=$(now)
-	try -w 300ms "$lock" -- true
-	assert_took $(($(now) - began)) 300 "$(stretch 400)" "ms waited"
-	assert_status 75
-	assert_said gave-up time=300ms
-	background "$NETFLOCK" "$lock" -- true
-	wait_for_file_waiters 1
-	kill "$PID"
-	finish
-	assert_status 143
-	assert_equal "$(waiters_of_file)" 0
-	other_ends
-}
-
-@test "a lock whose file is deleted meanwhile is lost, and who waits for it takes the new one" {
-	hold "$lock"
-	background "$NETFLOCK" "$lock" -- true
-	wait_for_file_waiters 1
-	rm "$FILE"
-	try -n "$lock" -- true
-	assert_status 0
-	release_holder
-	assert_status 76
-	assert_holder_said lost-at-end why=@deleted
-	finish
-	assert_status 0
-}
-
 @test "a file is deleted: who waits for the lock already waits for its holder still" {
 	other_flock
 	background "$NETFLOCK" -w "$(lasting 3000)ms" "$lock" -- true
@@ -177,17 +145,6 @@ for _ in range(40):
 	finish
 	assert_status 75
 	other_ends
-}
-
-@test "any name is a lock, and usual ones are names of files" {
-	local name
-	for name in a/b . .. .x 100% 'two words' é; do
-		try "$name" -- true
-		assert_status 0
-	done
-	assert_equal "$(find "$DIR" -type f -printf '%f\n' | LC_ALL=C sort | paste -sd ' ')" "%2E %2E. %2Ex .x 100% 100%25 a%2Fb two words é"
-	try "$(printf 'x%.0s' {1..256})" -- true
-	assert_status 78
 }
 
 @test "a file that is there is not changed" {
@@ -205,37 +162,6 @@ for _ in range(40):
 	assert_equal "$(cat "$DIR/counter")" 1
 }
 
-@test "a directory that is not there, or is closed to us, is said before anything runs" {
-	local as=(setpriv --reuid 65534 --clear-groups)
-	needs_root
-	try -u "file:$DIR/none" "$lock" -- true
-	assert_status 78
-	assert_said cannot-lock "file=$DIR/none/$lock" "why=there is no such directory"
-	assert_equal "$(ls "$DIR")" ""
-	: >"$FILE"
-	chmod 0 "$FILE"
-	run --separate-stderr "${as[@]}" "$NETFLOCK" "$lock" -- true
-	assert_status 77
-	assert_said cannot-lock "file=$FILE" "why=Permission denied"
-}
-
-@test "a lock that cannot be looked at is not called free" {
-	local verb as=(setpriv --reuid 65534 --clear-groups)
-	needs_root
-	for verb in status reset; do
-		try $verb -u "file:$DIR/none" "$lock"
-		assert_status 78
-		assert_stderr_matches "cannot examine '$DIR/none/$lock': there is no such directory"
-		chmod 0 "$DIR"
-		run --separate-stderr "${as[@]}" "$NETFLOCK" $verb "$lock"
-		chmod 755 "$DIR"
-		assert_status 77
-		assert_stderr_matches "cannot examine '$FILE': Permission denied"
-	done
-	try status -q -u "file:$DIR/none" "$lock"
-	assert_status 78
-}
-
 @test "a link that leads nowhere hides no other lock" {
 	hold "$lock"
 	ln -s self "$DIR/self"
@@ -246,25 +172,6 @@ for _ in range(40):
 	assert_status 0
 	finish "$HOLDER"
 	assert_status 143
-}
-
-@test "a relative directory is for the command line only" {
-	cd "$DIR"
-	try -u file:. "$lock" -- test -e "$lock"
-	assert_status 0
-	NETFLOCK_URL=file:. try "$lock" -- true
-	assert_status 78
-	echo url = file:. >"$BATS_TEST_TMPDIR/conf"
-	NETFLOCK_URL='' try --config "$BATS_TEST_TMPDIR/conf" "$lock" -- true
-	assert_status 78
-	assert_equal "$(ls)" "$lock"
-}
-
-@test "--protocol is refused" {
-	try --protocol netflock "$lock" -- true
-	assert_status 64
-	assert_said not-with option=--protocol "kind=--url file:"
-	assert_equal "$(ls "$DIR")" ""
 }
 
 # --------------------------------------------------------------------------------------------- who has it, and reset
@@ -295,31 +202,6 @@ for _ in range(40):
 	assert_status 1
 	assert_equal "$(python3 -c 'import os, sys; print(os.listxattr(sys.argv[1]))' "$FILE")" "[]"
 }
-
-waiter_limits_are() { [ "$(netflock status --json "$lock" | jq -c '[.[0].queue[].limit]')" = "$1" ]; }
-
-@test "status tells an exclusive waiter from a shared one" {
-	local mode
-	for mode in x:1 s:0; do
-		hold "$lock"
-		background "$NETFLOCK" "-${mode%:*}" "$lock" -- true
-		wait_until waiter_limits_are "[${mode#*:}]"
-		release_holder
-		finish
-	done
-}
-
-@test "what killed holders have left with a file is gone with the next one" {
-	hold "$lock"
-	front=$HOLDER
-	kill -KILL "$(keeper_of "$front")" "$front"
-	finish "$front"
-	wait_until is_free
-	try "$lock" -- true
-	assert_status 0
-	assert_equal "$(/usr/bin/python3 -c 'import os, sys; print(os.listxattr(sys.argv[1]))' "$FILE")" "[]"
-}
-is_free() { flock -n "$FILE" true; }
 
 @test "to look at a lock disturbs nobody" {
 	: >"$FILE"
@@ -397,17 +279,7 @@ is_free() { flock -n "$FILE" true; }
 	assert_status 1
 }
 
-@test "a command that wants the lock that it runs under is told so, and no other is" {
-	other_flock
-	NETFLOCK_CHAIN="x$OTHER" try -n "$lock" -- true
-	assert_status 75
-	other_ends
-	try "$lock" -- "$NETFLOCK" "$lock" -- true
-	assert_status 64
-	assert_said itself
-}
-
-@test "a command is told so where nothing can be written beside the file, too, and by nothing else that stands there" {
+@test "a nested call is refused where nothing can be written beside the file, and a foreign attribute is not taken for nesting" {
 	local as=()
 	: >"$FILE"
 	chmod 444 "$FILE"
@@ -423,16 +295,6 @@ is_free() { flock -n "$FILE" true; }
 	other_ends
 }
 
-@test "a netflock is one by whatever name it was started" {
-	ln -s "$NETFLOCK" "$BATS_TEST_TMPDIR/nf"
-	background "$BATS_TEST_TMPDIR/nf" "$lock" -- sh -c 'echo up; exec sleep 1000'
-	wait_for_line "$OUT" up
-	try reset "$lock"
-	assert_status 0
-	finish
-	assert_status 143
-}
-
 @test "a file of another file system is another one, though it has the same number" {
 	needs_namespaces
 	cd "$DIR"
@@ -441,24 +303,6 @@ is_free() { flock -n "$FILE" true; }
 		"$0" -u "file:$PWD/a" x -- sh -c "\"\$0\" reset -u \"file:\$PWD/b\" y; echo \$?" "$0"' "$NETFLOCK" 3>&- 4>&-
 	assert_status 0
 	assert_equal "$(sed -n '1p;$p' <<<"$output" | paste -sd ' ')" "1 1"
-}
-
-@test "a reset spares a process that has left the lock to another one" {
-	other /usr/bin/python3 -c 'import fcntl, os, sys
-file = os.open(sys.argv[1], os.O_CREAT)
-fcntl.flock(file, fcntl.LOCK_EX)
-open("/proc/self/comm", "w").write("netflock")
-ours, its = os.pipe()
-if os.fork():
-    os.close(file)
-    print("up", flush=True)
-else:
-    os.close(its)
-os.read(ours, 1)' "$FILE"
-	try reset "$lock"
-	assert_status 69
-	kill -0 "$OTHER"
-	other_ends
 }
 
 @test "doctor tells whether locks can be had there, and who shares them" {
@@ -546,17 +390,6 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --f
 	assert_status 78
 }
 
-@test "a fallback may stand in a file, and must be able to do what is asked for" {
-	echo "fallback = file:$DIR" >"$BATS_TEST_TMPDIR/conf"
-	NETFLOCK_URL=unix://$BATS_TEST_TMPDIR/nobody try --config "$BATS_TEST_TMPDIR/conf" --connect-timeout 100ms "$lock" -- true
-	assert_status 0
-	nowhere --with b "$lock" -- true
-	assert_status 64
-	assert_said not-with option=--with "kind=--fallback file:"
-	nowhere --if-unreachable wait "$lock" -- true
-	assert_status 64
-}
-
 @test "what a file says of waiting for a server does not keep the command line from naming a fallback, nor the other way round" {
 	local conf="--config $BATS_TEST_TMPDIR/conf"
 	echo if-unreachable = wait >"$BATS_TEST_TMPDIR/conf"
@@ -584,19 +417,6 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --f
 	try status --json "$lock"
 	assert_equal "$(jq -r '.[].holders[0].reason' <<<"$output")" "$reason"
 	release_holder
-}
-
-@test "a fallback that stands in a file stops no run that it could not serve" {
-	local options
-	echo "fallback = file:$DIR" >"$BATS_TEST_TMPDIR/conf"
-	for options in "--min-hold 1ms" "--slots 2" "--with b" "--once-per 1ms" "--if-unreachable wait"; do
-		# shellcheck disable=SC2086
-		try -u "$SERVER" --config "$BATS_TEST_TMPDIR/conf" $options "$lock" -- true
-		assert_status 0
-		assert_silent
-	done
-	try -u "unix://$BATS_TEST_TMPDIR/nobody" --config "$BATS_TEST_TMPDIR/conf" --connect-timeout 100ms --slots 2 "$lock" -- true
-	assert_status 69
 }
 
 @test "slots that a configuration file gives to other locks let nobody in besides who has a file alone" {

@@ -4,7 +4,6 @@
 # The setting flock-paths: which paths the link shares, and what it does with the others.
 # shellcheck disable=SC2016,SC2030,SC2031,SC2034,SC2154  # words for inner shells; what bats and common.bash set
 load ../../lib/bats/common
-load ../../lib/bats/process
 load flock
 
 setup() {

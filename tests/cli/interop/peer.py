@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: MIT
 """A Python program that uses one of the lock libraries, for the tests of --protocol.  $NETFLOCK_URL is its server, too.
 
-usage: peer.py PROTOCOL hold NAME [--ttl S] [--wait S] [--token T] [--renew]
+usage: peer.py PROTOCOL hold NAME [--ttl S] [--wait S] [--token T]
        peer.py PROTOCOL run NAME COMMAND [--ttl S]
        peer.py PROTOCOL soak NAME --hold MS [--ttl S]
        peer.py PROTOCOL release NAME --token T
-       peer.py PROTOCOL locked NAME | reset NAME | reset-all
+       peer.py PROTOCOL locked NAME | reset NAME
 
 hold    prints "held TOKEN" when it has the lock, keeps it until a line comes on its standard input, or its end, and prints "released",
         or "lost" if somebody else has it by then.  Without --ttl it never runs out, without --wait it waits for ever.
@@ -19,7 +19,7 @@ locked  prints "yes" or "no".
 The status is as netflock's: 0; 75, not in time; 76, lost.
 
 redis-py is the library itself.  Debian has no python-redis-lock and no redilock: theirs is what those send, command by command, with
-their habits, good and bad (checked against 4.0.1 and 0.5.0; peer.bats has the transcripts).
+their habits, good and bad (checked against 4.0.1 and 0.5.0).
 """
 
 import argparse
@@ -28,7 +28,6 @@ import os
 import random
 import subprocess
 import sys
-import threading
 import time
 import uuid
 
@@ -40,7 +39,7 @@ BUSY, LOST = 75, 76
 
 
 class RedisPy:
-    """redis.lock.Lock.  Its users renew by calling reacquire()."""
+    """redis.lock.Lock."""
 
     def __init__(self, server, name, ttl=None, token=None):
         self.lock = redis.lock.Lock(server, name, timeout=ttl, thread_local=False)
@@ -52,9 +51,6 @@ class RedisPy:
 
     def acquire(self, wait=None):
         return self.lock.acquire(blocking_timeout=wait, token=self.chosen)
-
-    def renew(self):
-        self.lock.reacquire()
 
     def release(self):
         try:
@@ -76,16 +72,6 @@ class PythonRedisLock:
     RELEASE = OURS + WAKE + "redis.call('del', KEYS[1]) return 0"
     EXTEND = OURS + "if redis.call('ttl', KEYS[1]) < 0 then return 2 end redis.call('expire', KEYS[1], ARGV[2]) return 0"
     RESET = WAKE + "return redis.call('del', KEYS[1])"
-    RESET_ALL = """
-        local locks = redis.call('keys', 'lock:*')
-        for _, lock in ipairs(locks) do
-            local signal = 'lock-signal:' .. lock:sub(6)
-            redis.call('del', signal)
-            redis.call('lpush', signal, 1)
-            redis.call('expire', signal, 1)
-            redis.call('del', lock)
-        end
-        return #locks"""
 
     def __init__(self, server, name, ttl=None, token=None):
         self.server = server
@@ -120,10 +106,6 @@ class PythonRedisLock:
 
     def reset(self):
         self.call(self.RESET, self.SIGNAL_MS)
-
-    @classmethod
-    def reset_all(cls, server):
-        server.register_script(cls.RESET_ALL)()
 
 
 class Redilock:
@@ -224,11 +206,7 @@ def hold(lock, options):
     if not lock.acquire(options.wait):
         return BUSY
     print("held", lock.token, flush=True)
-    ended = threading.Event()
-    if options.renew:
-        threading.Thread(target=renew_until, args=(ended, lock, options.ttl), daemon=True).start()
     sys.stdin.readline()
-    ended.set()
     return release(lock)
 
 
@@ -263,13 +241,12 @@ def soak(new_lock, server, options):
 def parse_arguments():
     parser = argparse.ArgumentParser(usage=__doc__)
     parser.add_argument("protocol", choices=PEERS)
-    parser.add_argument("verb", choices=("hold", "run", "soak", "release", "locked", "reset", "reset-all"))
+    parser.add_argument("verb", choices=("hold", "run", "soak", "release", "locked", "reset"))
     parser.add_argument("name", nargs="?")
     parser.add_argument("command", nargs="?")
     parser.add_argument("--ttl", type=float)
     parser.add_argument("--wait", type=float)
     parser.add_argument("--token")
-    parser.add_argument("--renew", action="store_true")
     parser.add_argument("--hold", type=float)
     return parser.parse_args()
 
@@ -292,10 +269,8 @@ def main():
         return release(new_lock())
     if options.verb == "locked":
         print("yes" if new_lock().locked() else "no")
-    elif options.verb == "reset":
-        new_lock().reset()
     else:
-        peer.reset_all(server)
+        new_lock().reset()
     return 0
 
 

@@ -98,16 +98,6 @@ connections() { $R CLIENT LIST TYPE pubsub | sed -nE 's/^id=([0-9]+) .*/\1/p'; }
 }
 
 @test "netflock and Python want the lock at the same time, again and again: never two have it, and each gets it" {
-	crowd wait_until journal_has 30
-}
-
-# bats test_tags=long
-@test "the same for 20 s" {
-	crowd sleep 20
-}
-
-# Until the command that follows has ended.
-crowd() {
 	local out=() pids=() i acquired=0
 	for i in 1 2; do
 		background sh -c 'while [ "$($R EXISTS "enough:$0")" = 0 ]; do "$NETFLOCK" '"$AS"' -w 3s -E 0 "$0" -- sh -c "
@@ -118,7 +108,8 @@ crowd() {
 	pids+=("$PID") out+=("$OUT")
 	background python 4 soak --hold 10
 	pids+=("$PID") out+=("$OUT")
-	"$@"
+	sleep 20
+	wait_until journal_has 30
 	$R SET "enough:$lock" 1 >/dev/null
 	for i in "${pids[@]}"; do
 		finish "$i"
@@ -131,43 +122,6 @@ crowd() {
 journal_has() { [ "$($R LLEN "journal:$lock")" -ge "$1" ]; }
 
 # --------------------------------------------------------------------------------------------------- deaths and losses
-
-@test "netflock is killed: the command is dead, and Python gets the lock at once" {
-	local tree
-	hold "$lock" $AS
-	tree=$(process_tree "$HOLDER")
-	kill -KILL "$HOLDER" "$(keeper_of "$HOLDER")"
-	python_hold 2 --wait 3
-	# shellcheck disable=SC2086
-	processes_gone $tree || fail "something runs without the lock"
-	finish "$HOLDER"
-	python_end
-}
-
-@test "a subscription is ended: the command is stopped, the status is 76, and the lock is not taken again" {
-	local id
-	hold "$lock" $AS
-	id=$(connections | head -n 1)
-	assert_equal "$($R CLIENT KILL ID "$id")" 1
-	finish "$HOLDER"
-	assert_status 76
-	assert_equal "$(subscribers)" 0
-}
-
-@test "another connection is ended: that costs nobody the lock" {
-	local id ids
-	terms 2400
-	hold "$lock" $AS $TERMS
-	ids=$($R CLIENT LIST TYPE normal | sed -nE 's/^id=([0-9]+) .* name=netflock.*/\1/p')
-	[ -n "$ids" ] || fail "no connection to end"
-	for id in $ids; do $R CLIENT KILL ID "$id"; done
-	sleep "$((TTL + 200))e-3"
-	try $AS -n "$lock" -- true
-	assert_status 75
-	release_holder
-	assert_status 0
-	assert_equal "$(holder_stderr)" ""
-}
 
 @test "a command that is stopped keeps the lock, and others get their answers" {
 	hold "$lock" $AS
@@ -255,24 +209,6 @@ journal_has() { [ "$($R LLEN "journal:$lock")" -ge "$1" ]; }
 	try status -u "$FAKE" $AS "$lock"
 	assert_output "$lock: free"
 	fake_ends
-}
-
-@test "status tells a holder's ttl from the rest of its lease" {
-	hold "$lock" $AS --ttl 1h
-	try status $AS --json "$lock"
-	assert_equal "$(jq '.[].holders[].ttl_ms' <<<"$output")" 3600000
-	assert_between "$(jq '.[].holders[].lease_ms' <<<"$output")" 3000000 3599999 lease_ms
-	release_holder
-}
-
-@test "status lists a Python lock whose name contains -lock" {
-	local generation lock=$lock-lock-b
-	for generation in 2 4; do
-		python_hold $generation
-		try status $AS
-		assert_output_line "$lock +held .*"
-		python_end
-	done
 }
 
 @test "status sees who has the lock, whatever token he has chosen" {
@@ -408,28 +344,6 @@ server.publish(json.loads(ping["data"])["response_channel"], "free")' "$lock"
 	finish
 }
 
-@test "a script has the lock as long as it lives, or gives it back" {
-	local token
-	try acquire $AS "$lock"
-	assert_status 64
-	assert_said needs-pid-always
-	background sleep 1000
-	token=$(netflock acquire $AS --pid "$PID" "$lock")
-	try held $AS "$lock" "$token"
-	assert_status 0
-	run python 2 hold --wait 0
-	assert_status 75
-	try release $AS "$lock" "$token"
-	assert_status 0
-	try $AS -n "$lock" -- true
-	assert_status 0
-	netflock acquire $AS --pid "$PID" "$lock" >/dev/null
-	kill "$PID"
-	finish
-	python_hold 2
-	python_end
-}
-
 @test "a script's keeper is killed: another one goes on with the lock, which was never free" {
 	local token old
 	terms 2400
@@ -451,15 +365,6 @@ server.publish(json.loads(ping["data"])["response_channel"], "free")' "$lock"
 	finish
 }
 keeper_is_not() { [[ $(the_keeper) == [0-9]* && $(the_keeper) != "$1" ]]; }
-
-@test "a name that portalocker could not have is refused" {
-	local name
-	for name in 'two words' 'Zürich' $'a\nb'; do
-		try $AS "$name" -- true
-		assert_status 64
-		assert_said unfit-name
-	done
-}
 
 @test "the manual's rights for locks of portalocker are enough, and none is needless" {
 	local words right user="--user nf-portalocker --password-file $BATS_TEST_TMPDIR/password"

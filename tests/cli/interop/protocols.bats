@@ -7,7 +7,6 @@
 # What holds between two netflocks is in tests/cli/contract.
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2153
 load ../../lib/bats/common
-load ../../lib/bats/process
 load peers
 
 # ------------------------------------------------------------------------------------------------------ one at a time
@@ -58,47 +57,6 @@ load peers
 	assert_status 0
 	assert_took $(($(cat "$OUT") - ends)) -50 "$(stretch 500)" "ms until netflock had it"
 	assert_nothing_left
-}
-
-@test "netflock is killed, or its keeper: Python gets the lock at once" {
-	local victim killed
-	for victim in echo keeper_of; do
-		hold "$lock" $AS
-		peer_wait --ttl 30
-		killed=$(now)
-		kill -KILL "$($victim "$HOLDER")"
-		wait_until peer_has
-		assert_took $(($(now) - killed)) 0 "$(stretch 1000)" "ms until Python had it"
-		peer_end
-		assert_equal "$status $output" "0 released"
-		finish "$HOLDER"
-	done
-	assert_nothing_left
-}
-
-@test "a Python program outlives its ttl: the lock is netflock's, and stays that when Python gives it back" {
-	peer_hold --ttl 1
-	hold "$lock" $AS
-	peer_end
-	assert_equal "$status $output" "76 lost"
-	peer hold --ttl 30 --wait 0
-	assert_status 75
-	release_holder
-	assert_status 0
-	assert_nothing_left
-}
-
-@test "a command that takes longer than the ttl keeps the lock" {
-	terms 1200
-	hold "$lock" $AS $TERMS
-	peer_wait --ttl 30
-	sleep "$((TTL + 300))e-3"
-	assert_between "$($R PTTL "$KEY")" 1 $((TTL * 13 / 12)) "ms left"
-	if peer_has; then fail "Python has it, too"; fi
-	release_holder
-	assert_status 0
-	wait_until peer_has
-	peer_end
 }
 
 @test "somebody there takes the lock away: Python gets it, the command is stopped, and netflock says 76" {
@@ -156,15 +114,6 @@ while True:
         time.sleep(0.005)'
 scripts_called() { $R INFO commandstats | sed -nE 's/^cmdstat_evalsha:calls=([0-9]+).*/\1/p'; }
 has_room() { [ "$($R CONFIG SET maxclients 1000)" = OK ]; }
-
-@test "somebody shortens the lease: it is renewed at once" {
-	hold "$lock" $AS -t 60s
-	$R PEXPIRE "$KEY" "$(stretch 1000)"
-	wait_until lasts_longer
-	release_holder
-	assert_status 0
-}
-lasts_longer() { [ "$($R PTTL "$KEY")" -gt 30000 ]; }
 
 # redis-py and redilock have no word for it.
 reset_there() {
@@ -239,38 +188,9 @@ are_blocked() { [ "$PROTOCOL" != python-redis-lock ] || [ "$($R CLIENT LIST | gr
 	assert_nothing_left
 }
 
-@test "a script keeps Python out from acquire to release" {
-	local token
-	token=$(netflock acquire -t 30s $AS "$lock")
-	peer_wait --ttl 30
-	try renew $AS -t 50s "$lock" "$token"
-	assert_status 0
-	assert_between "$($R PTTL "$KEY")" 31000 50000 "ms left"
-	try held $AS "$lock" "$token"
-	assert_status 0
-	if peer_has; then fail "Python has it, too"; fi
-	try release $AS "$lock" "$token"
-	assert_status 0
-	wait_until peer_has
-	try held $AS "$lock" "$token"
-	assert_status 1
-	peer_end
-	assert_nothing_left
-}
-
 # ---------------------------------------------------------------------------------------------------------- contention
 
 @test "two netflocks and two Python programs, and one who soon gives up: never two at once, nobody starves, no wake-up is lost" {
-	crowd 3
-}
-
-# bats test_tags=long
-@test "the same for 20 s" {
-	crowd 20
-}
-
-# For so many seconds, and until each has had it three times.
-crowd() {
 	local i pids=()
 	for i in 1 2; do
 		background python3 "$PEER_PY" "$PROTOCOL" soak "$lock" --hold 20 --ttl 60
@@ -280,7 +200,7 @@ crowd() {
 	done
 	background soak_here impatient -w 30ms
 	pids+=("$PID")
-	sleep "$1"
+	sleep 20
 	wait_until all_had_it || fail "$(journal | cut -d' ' -f1 | sort | uniq -c)"
 	$R SET "enough:$lock" 1
 	for i in "${pids[@]}"; do

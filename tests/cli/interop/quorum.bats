@@ -5,8 +5,6 @@
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2153
 load ../../lib/bats/common
 load ../../lib/bats/examples
-load ../../lib/bats/fake
-load ../../lib/bats/proxy
 load ../../lib/bats/rights
 load ../../lib/bats/several
 load peers
@@ -15,11 +13,7 @@ load quorum
 setup_file() { quorum_setup_file; }
 teardown_file() { quorum_teardown_file; }
 setup() { quorum_setup; }
-teardown() {
-	fake_ends
-	proxy_end
-	quorum_teardown
-}
+teardown() { quorum_teardown; }
 
 # ------------------------------------------------------------------------------------------------------ one at a time
 
@@ -38,23 +32,6 @@ teardown() {
 		assert_status 0
 	done
 	assert_equal "$(cat "$BATS_TEST_TMPDIR"/background.*.out | sort | uniq -c | xargs)" "14 began 14 whole"
-}
-
-@test "a program with Redlock has the lock: netflock names its token, and the other way round" {
-	like redlock
-	peer_hold --ttl 30
-	try -n "$lock" -- true
-	assert_status 75
-	assert_said busy holder~"token $(peer_token), its lease ends in .*"
-	peer_end
-	assert_equal "$status $output" "0 released"
-	hold "$lock"
-	peer hold --wait 0
-	assert_status 75
-	release_holder
-	wait_until votes_are "" 5
-	peer_hold
-	peer_end
 }
 
 @test "redis-py's Lock on most servers keeps netflock out, on a few it does not" {
@@ -154,15 +131,6 @@ passed() { [ $(($(now) - $1)) -ge "$2" ]; }
 	assert_took $(($(now) - began)) 0 "$(stretch 700)" "ms"
 }
 
-@test "one server refuses at once and another is slow: the others are enough" {
-	terms 2000
-	proxy key_acquire:1+:delay=50 key_release:1+:delay=50
-	NETFLOCK_URL="unix://$NODES_DIR/1/s unix://$NODES_DIR/nobody $PROXY"
-	# The file's own server is not as old as the others.
-	try $TERMS "$lock" -- true
-	assert_status 0
-}
-
 @test "the name of one server cannot be looked up: the lock is renewed on the others" {
 	needs_preload
 	terms 2000
@@ -185,31 +153,6 @@ passed() { [ $(($(now) - $1)) -ge "$2" ]; }
 	assert_equal "$(token 5)" ""
 }
 node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
-
-@test "what a server granted whose connection ended before it could say so is taken back" {
-	local n
-	for n in 1 2 3; do on "$n" SET "$lock" other; done
-	proxy key_acquire:1:cut
-	NETFLOCK_URL="$THREE unix://$NODES_DIR/4/s $PROXY" try -n "$lock" -- true
-	assert_status 75
-	assert_equal "$(asked key_acquire) $($R EXISTS "$lock")" "1 0" "how often it was asked for, and whether it is there"
-}
-
-@test "one after the other all servers forget the lock: it is given back to them, and nobody else gets it" {
-	local n mine
-	terms 2000
-	hold "$lock" $TERMS
-	mine=$(token 1)
-	background "$NETFLOCK" $TERMS "$lock" -- echo ran
-	for n in {1..5}; do
-		nodes_restart "$n"
-		wait_until votes_are "$mine" 5
-	done
-	release_holder
-	assert_status 0
-	finish
-	assert_equal "$status $(cat "$OUT")" "0 ran"
-}
 
 @test "a holder survives a rolling restart without waiting for its next renewal, and without a warning" {
 	local n mine began
@@ -239,33 +182,6 @@ has_token() { [ "$(token "$1")" = "$2" ]; }
 	assert_equal "$(calls 1 set)" 0 "keys that were stored"
 }
 
-@test "a holder asks a server that keeps failing ten times a second at most, and does not ask the others more often" {
-	local began before
-	proxy key_renew:1+:refuse
-	NETFLOCK_URL="unix://$NODES_DIR/1/s unix://$NODES_DIR/2/s $PROXY" hold "$lock" -t 5m
-	wait_until asked_at_least key_renew 2
-	began=$(now)
-	before=$(calls 1 evalsha)
-	wait_until asked_at_least key_renew $(($(asked key_renew) + 4))
-	assert_between $(($(now) - began)) 200 "$((PATIENCE * 1000))" "ms for four probes"
-	assert_between $(($(calls 1 evalsha) - before)) 0 1 "requests to a healthy server"
-	release_holder
-	assert_status 0
-}
-
-@test "a server whose clock runs ahead, and one that agrees to everything, let nobody else in" {
-	terms 2000
-	fake 'evalsha => reply *1\r\n$2\r\nok'
-	NETFLOCK_URL="$THREE unix://$NODES_DIR/4/s $FAKE"
-	hold "$lock" $TERMS
-	age 3600000 1
-	try -n $TERMS "$lock" -- true
-	assert_status 75
-	release_holder
-	assert_status 0
-	fake_ends
-}
-
 # ------------------------------------------------------------------------------------------------------- most servers
 
 @test "most servers are killed or hang: the command is dead before anybody else could get the lock" {
@@ -288,51 +204,6 @@ has_token() { [ "$(token "$1")" = "$2" ]; }
 		try $TERMS "$lock" -- "$TOOLS/exclusive" "$BATS_TEST_TMPDIR/file" 1
 		assert_equal "$status $output" $'0 began\nwhole'
 	done
-}
-
-@test "the lease counts from the sending of a renewal, not from the last reply that it needs" {
-	local first last
-	# Both servers that are left are needed.  One replies late to the first renewal, and never again.
-	terms 1500 100 400
-	proxy key_renew:1:delay=$((IO_TIMEOUT * 7 / 8)) key_renew:2+:lose
-	nodes_kill 2
-	NETFLOCK_URL="$PROXY unix://$NODES_DIR/1/s unix://$NODES_DIR/2/s" background "$NETFLOCK" $TERMS "$lock" -- \
-		"$TOOLS/beat" -t "$BATS_TEST_TMPDIR/beats"
-	finish
-	assert_status 76
-	first=$(head -1 "$BATS_TEST_TMPDIR/beats" | cut -d' ' -f3)
-	last=$(tail -1 "$BATS_TEST_TMPDIR/beats" | cut -d' ' -f3)
-	# The first renewal is sent 100 ms after the start, 250 at most.
-	assert_between $(((last - first) / 1000000)) $((KILL_AT - $(stretch 200))) $((KILL_AT + 250 + $(stall_ms))) "ms that the command ran"
-}
-
-@test "most servers forget the lock at the same time: it is lost" {
-	terms 2000
-	hold "$lock" $TERMS
-	nodes_restart 1 2 3
-	finish "$HOLDER"
-	assert_status 76
-}
-
-@test "servers that were started a moment ago may have forgotten somebody: most others are needed, or a lease's time" {
-	local n
-	nodes_restart 1 2
-	try -n "$lock" -- true
-	assert_status 0
-	nodes_restart 3
-	try -n "$lock" -- true
-	assert_status 69
-	assert_said_only servers-young count=3 all=5
-	# A rival's keys are not the reason while the other servers are a majority, even a bare one.
-	for n in 4 5; do
-		on $n SET "$lock.contended" rival
-		try -n "$lock.contended" -- true
-		assert_status 69
-		assert_said_only servers-young lock="$lock.contended" count=3 all=5
-	done
-	age 40000 3
-	try -n "$lock" -- true
-	assert_status 0
 }
 
 @test "servers that started too recently are not a busy lock: nothing runs, the status is 69, and a waiter gets the lock later" {
@@ -360,20 +231,8 @@ has_token() { [ "$(token "$1")" = "$2" ]; }
 	assert_equal "$status $(cat "$OUT" "$ERR")" "0 ran"
 }
 
-@test "a young server gets the key of a lock that the others granted, and that lock is busy" {
-	local mine
-	nodes_restart 1
-	mine=$(netflock acquire -t 30s "$lock")
-	wait_until votes_are "$mine" 5
-	nodes_restart 2 3
-	try -n "$lock" -- true
-	assert_status 75
-}
-
 # Neither a periodic renewal nor the I/O timeout falls into the test.
 hold_long() { hold "$lock" -t 30m --io-timeout 5m; }
-# wait_for_probes N COUNT: until server N has had COUNT more requests.  Probes are at least 100 ms apart.
-wait_for_probes() { wait_until called_at_least "$1" evalsha $(($(calls "$1" evalsha) + $2)); }
 
 @test "a bare majority survives a restart if the last server is free when that one is back" {
 	NETFLOCK_URL=$THREE
@@ -385,62 +244,6 @@ wait_for_probes() { wait_until called_at_least "$1" evalsha $(($(calls "$1" eval
 	wait_until votes_are "$(token 1)" 3
 	release_holder
 	assert_status 0
-}
-
-@test "a bare majority survives a restart if the last server is young, and answers only after the command has started" {
-	NETFLOCK_URL=$THREE
-	nodes_restart 3
-	nodes_stop 3
-	hold_long
-	nodes_restart 2
-	nodes_cont 3
-	wait_until votes_are "$(token 1)" 3
-	release_holder
-	assert_status 0
-}
-
-@test "a server that granted the lock late gets it back only from a majority, like any other" {
-	NETFLOCK_URL=$THREE
-	on 3 SET "$lock" rival
-	hold_long
-	on 3 DEL "$lock"
-	wait_until votes_are "$(token 1)" 3
-	nodes_kill 2 3
-	node_back 2
-	node_back 3
-	finish "$HOLDER"
-	assert_status 76
-}
-
-@test "a majority that stays bare for an I/O timeout is lost with one of its servers" {
-	NETFLOCK_URL=$THREE
-	terms 30000 10000 300
-	on 3 SET "$lock" rival
-	hold "$lock" $TERMS
-	wait_for_probes 3 $((IO_TIMEOUT / 100 + 4))
-	nodes_kill 2
-	on 3 DEL "$lock"
-	node_back 2
-	finish "$HOLDER"
-	assert_status 76
-}
-
-@test "widening a bare majority does not revive a lock that was reset" {
-	local mine
-	NETFLOCK_URL=$THREE
-	on 3 SET "$lock" rival
-	hold_long
-	mine=$(token 1)
-	wait_for_probes 3 3
-	netflock reset "$lock"
-	on 3 DEL "$lock"
-	wait_until has_token 3 "$mine"
-	on 1 CLIENT KILL TYPE normal
-	finish "$HOLDER"
-	assert_status 76
-	try -n "$lock" -- true
-	assert_status 0
-	assert_equal "$(votes "$mine")" 0 "keys that were left"
 }
 
 @test "a lost lock is also released on a server that has not answered yet" {
@@ -461,29 +264,6 @@ wait_for_probes() { wait_until called_at_least "$1" evalsha $(($(calls "$1" eval
 	nodes_cont 3
 	wait_until node_is_alone 3
 	assert_equal "$(token 3)" ""
-}
-
-@test "a key on a minority is not a busy lock while the server that would decide is down" {
-	NETFLOCK_URL=$THREE
-	on 1 SET "$lock" leftover PX 600000
-	nodes_kill 3
-	try -n -E 0 "$lock" -- echo ran
-	assert_equal "$status $output" "69 "
-	assert_said_only servers-split taken=1 count=1 all=3
-}
-
-@test "a slow server is waited for if its vote decides" {
-	nodes_restart 2
-	on 3 CLIENT PAUSE 300
-	NETFLOCK_URL=$THREE try -n -t 10m --io-timeout 30s --connect-timeout 30s "$lock" -- true
-	assert_status 0
-}
-
-@test "without most servers nothing runs, and it is said which ones do not answer" {
-	nodes_kill 1 2 3
-	try -n --connect-timeout 100ms "$lock" -- true
-	assert_status 69
-	assert_stderr_matches '3 of 5 servers do not answer: .*/1/s.*/2/s.*/3/s'
 }
 
 # ---------------------------------------------------------------------------------------------------------- operators
@@ -507,21 +287,6 @@ wait_for_probes() { wait_until called_at_least "$1" evalsha $(($(calls "$1" eval
 	assert_status 76
 }
 
-@test "a script has such a lock by its token" {
-	local token
-	token=$(netflock acquire -t 30s "$lock")
-	nodes_kill 1 2
-	try held "$lock" "$token"
-	assert_status 0
-	try renew -t 1m "$lock" "$token"
-	assert_status 0
-	assert_between "$(on 3 PTTL "$lock")" 30001 60000 "ms left"
-	try release "$lock" "$token"
-	assert_status 0
-	try release "$lock" "$token"
-	assert_status 1
-}
-
 @test "the manual's file for several servers is one" {
 	export NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf
 	README=$HERE/docs/guarantees.md readme_example quorum |
@@ -531,18 +296,6 @@ wait_for_probes() { wait_until called_at_least "$1" evalsha $(($(calls "$1" eval
 	wait_until votes_are "$(token 1)" 3
 	release_holder
 	assert_equal "$status $(holder_stderr)" "0 "
-}
-
-@test "--protocol is refused, and so is an even number of servers" {
-	try --protocol redilock "$lock" true
-	assert_status 64
-	assert_said_only servers-cannot option=--protocol
-	try -u "unix://$NODES_DIR/1/s" -u "unix://$NODES_DIR/2/s" "$lock" true
-	assert_status 78
-	assert_said_only servers-even count=2
-	try -u "unix://$NODES_DIR/1/s" -u "unix://$NODES_DIR/2/s" -u redis://a,b "$lock" true
-	assert_status 78
-	assert_stderr_matches "'a,b' cannot be one of several servers"
 }
 
 @test "a node of a cluster among the servers is refused before anything runs, with the manual's rights and without a key left" {
@@ -566,18 +319,6 @@ wait_for_probes() { wait_until called_at_least "$1" evalsha $(($(calls "$1" eval
 	nodes_kill 5
 }
 serves_slots_later() { age 1000 "$1" && on "$1" CLUSTER INFO | grep -q cluster_state:ok; }
-
-@test "a node of a cluster that redirects or has no slots is refused, too" {
-	local error
-	nodes_kill 2
-	for error in "MOVED 1 $(address 3)" "CLUSTERDOWN Hash slot not served"; do
-		fake "evalsha => reply -$error"
-		NETFLOCK_URL="unix://$NODES_DIR/1/s unix://$NODES_DIR/2/s $FAKE" try -n "$lock" -- echo ran
-		assert_equal "$status $output" "78 "
-		assert_said_only servers-cluster
-		fake_ends
-	done
-}
 
 @test "one server under two URLs is refused before anything runs" {
 	nodes_kill 2

@@ -276,8 +276,8 @@ hold_long() { hold "$lock" -t 30m --io-timeout 5m; }
 	assert_output_line "$lock: held"
 	assert_output_line " +$NODES_DIR/4/s: $(token 4) for .*"
 	assert_output_line " +$NODES_DIR/5/s: cannot connect .*"
-	run --separate-stderr sh -c '"$NETFLOCK" status --json "$0" | "$TESTS/lib/tools/status_schema.py" 0.state 0.servers.1.token 0.servers.4.token' "$lock"
-	assert_equal "$output" "$(printf 'held\n%s\nnull' "$(token 1)")"
+	try status --json "$lock"
+	assert_equal "$(jq -r '.[0] | .state, .servers[1, 4].token' <<<"$output")" "$(printf 'held\n%s\nnull' "$(token 1)")"
 	try reset "$lock"
 	assert_status 0
 	wait_until votes_are "" 5

@@ -7,16 +7,16 @@
 #include <sys/vfs.h>
 
 #include "base/error/failure.h"
+#include "cmocka/scratch_directory.h"
 #include "doctor/doctor.h"
 #include "lock/backend.h"
 #include "redis/topology/discovery.h"
-#include "cmocka/scratch_directory.h"
 
 #define CONNECT_MS 700
 #define IO_MS 2000
 #define SERVER "'" FIRST "' "
 #define REPLY(request, text) { .to = (request), .reply = (text) }
-#define SETTING(name, value) REPLY("CONFIG GET " name, "[" name " " value "]")
+#define SETTING(name, value) REPLY("CONFIG GET " name, "[" name " '" value "']")
 #define INFO(text) REPLY("INFO", "$" text)
 #define CLOSES(request) { .to = (request), .closes = true }
 
@@ -104,6 +104,7 @@ static void
 prepare(const char *url)
 {
 	(void)client_open(url, NULL);
+	clock_booted_ms = 0;
 	settings =
 	    (struct session_settings){ .url = &client.url, .prefix = "p" };
 	doctor = (struct doctor){ .settings = &settings,
@@ -172,7 +173,7 @@ examine_all(const struct examination *rows, size_t count)
 		int64_t began;
 
 		prepare(e->url);
-		network_add(e->rules);
+		server_add(e->rules);
 		began = clock_now;
 		doctor_run(&doctor);
 		assert_finding(e->check, e->finding);
@@ -277,7 +278,7 @@ static const struct examination interruptions[] = {
 	{ .rules = { CLOSES("CONFIG"), CLOSES("INFO") },
 	    .check = "run",
 	    .finding = "ok: ..." },
-	{ .rules = { { .to = "TIME", .reply = "[1000 0]", .once = true },
+	{ .rules = { { .to = "TIME", .reply = "['1000' '0']", .once = true },
 	      CLOSES("TIME") },
 	    STOPPED,
 	    .finding = CLOSED },
@@ -339,10 +340,10 @@ static const struct examination sources[] = {
 	{ .rules = { MASTER, INFO("valkey_version:8.1.0") },
 	    .check = "server",
 	    .finding = "ok: valkey 8.1.0, standalone" },
-	{ .rules = { INFO("aof_enabled:0"), SETTING("save", "''") },
+	{ .rules = { INFO("aof_enabled:0"), SETTING("save", "") },
 	    .check = "persistence",
 	    .finding = "warning: none: ..." },
-	{ .rules = { SETTING("save", "''"), INFO("role:master") },
+	{ .rules = { SETTING("save", ""), INFO("role:master") },
 	    .check = "persistence",
 	    .finding = "unknown: user 'default' may not query ..." },
 	{ .rules = { REPLY("CONFIG GET save", "[]") },
@@ -357,15 +358,15 @@ EXAMINATION_TEST(facts_come_from_hello_config_and_info, sources)
 
 #define TIME(ms, text) \
 	{ .to = "TIME", .reply = (text), .delay_ms = (ms), .once = true }
-#define FAR_OFF "[2000 0]"
+#define FAR_OFF "['2000' '0']"
 
 TEST(the_fastest_of_seven_replies_reads_the_clock)
 {
 	prepare(NULL);
 	/* Our clock starts at 1000 s.  The third reply arrives 13 ms later. */
-	RULES(TIME(9, FAR_OFF), TIME(2, "-ERR no"), TIME(2, "[1000 111999]"),
-	    TIME(7, FAR_OFF), TIME(3, FAR_OFF), TIME(6, FAR_OFF),
-	    TIME(4, FAR_OFF));
+	RULES(TIME(9, FAR_OFF), TIME(2, "-ERR no"),
+	    TIME(2, "['1000' '111999']"), TIME(7, FAR_OFF), TIME(3, FAR_OFF),
+	    TIME(6, FAR_OFF), TIME(4, FAR_OFF));
 	doctor_run(&doctor);
 	assert_finding("latency",
 	    "ok: 4.000ms, the median of 7 requests, 9.000ms at most");
@@ -383,7 +384,7 @@ TEST(config_set_is_tried_only_if_a_setting_should_change)
 		const char *answer; /* to CONFIG SET */
 		bool asked, advised;
 	} rows[] = {
-		{ .change = SETTING("save", "''") },
+		{ .change = SETTING("save", "") },
 		{ .change = REPLY("CONFIG GET", "-NOPERM no") },
 		{ .change = SETTING("no-appendfsync-on-rewrite", "yes"),
 		    .answer = NO_SUCH_SETTING,
@@ -416,7 +417,7 @@ TEST(config_set_is_tried_only_if_a_setting_should_change)
 			advised |=
 			    strstr(findings[n].advice, "CONFIG SET") != NULL;
 		assert_int_equal(advised, rows[i].advised);
-		assert_int_equal(strstr(network_requests(7001),
+		assert_int_equal(strstr(server_requests(7001),
 				     "CONFIG SET netflock-doctor") != NULL,
 		    rows[i].asked);
 	}
@@ -485,7 +486,7 @@ TEST(the_proof_acquires_releases_and_deletes_a_lock_of_its_own)
 		    strlen(stub.name), strlen(below) + TOKEN_SIZE - 1);
 		snprintf(deletion, sizeof(deletion), "DEL p:{%s}", stub.name);
 		assert_int_equal(
-		    strstr(network_requests(7001), deletion) != NULL,
+		    strstr(server_requests(7001), deletion) != NULL,
 		    t->deletes_key);
 	}
 }
@@ -498,8 +499,8 @@ prepare_refusal(const char *url, const char *error)
 {
 	prepare(url);
 	doctor.backend = &lock_netflock;
-	RULES(REPLY("EVALSHA none", "+OK"), REPLY("EVALSHA", error),
-	    REPLY("EVAL", ":1"));
+	RULES(REPLY("EVALSHA none", "+OK"), REPLY("acquire", error),
+	    REPLY("EVAL", "1"));
 }
 
 TEST(a_failed_proof_is_explained_by_a_missing_permission_or_its_own_error)

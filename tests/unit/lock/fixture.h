@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The lock "job" and an operator, of a backend that talks to fake_server.h.
+ * The lock "job" and an operator, of a backend that talks to servers.h.
  * Unless a test says otherwise, the ttl is 30 s and the I/O timeout is 2 s.
  *
  * Steps of use: fresh(), open_lock() or open_operator(), any number of times;
@@ -12,12 +12,10 @@
 #include "base/text/text.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
-#include "redis/topology/nodes.h"
 
-#include "fake_session.h"
+#include "servers.h"
 #include "snapshot_text.h"
 
-#define IO_MS 2000
 #define LEASE_MS 29698 /* the ttl less the drift */
 
 struct lock_request want; /* for open_lock() */
@@ -27,8 +25,7 @@ struct operator admin;
 struct failure why;  /* of the operator's last call */
 struct text visited; /* by list(): "a data(b,1) " */
 
-/* Close the lock and the operator, and reset the servers, the clock and WANT.
- */
+/* Close the lock and the operator; reset the servers, the clock and WANT. */
 void fresh(const struct lock_backend *backend, int servers);
 int close_fixture(void **state);
 void open_lock(void);
@@ -42,26 +39,36 @@ const char *inspect(void);
 /* Walk until the lock "stop" is found. */
 enum result list(const char *match);
 const char *failure_text(const struct failure *f);
+/* TEXT with "#1" for the first random token of the test, and so on. */
+const char *number_tokens(const char *text);
+/*
+ * The requests since the last call of either: in full, or by their names.  With
+ * several servers these follow each name: "key_acquire:123 goodbye:2".
+ */
+const char *sent(void);
+const char *commands(void);
+/* The latest request that begins with PREFIX. */
+#define last(prefix) text_string(&server_last(prefix)->line)
+#define begins(text, prefix) (strncmp(text, prefix, strlen(prefix)) == 0)
 
 #define assert_run(operation, result) assert_int_equal(run(operation), result)
 #define assert_failure(f, text) assert_string_equal(failure_text(f), text)
+#define assert_sent(text) assert_string_equal(sent(), text)
+#define assert_commands(text) assert_string_equal(commands(), text)
+
+static struct text tokens_seen;
 
 int
 close_fixture(void **state)
 {
-	int left = 0;
-
 	(void)state;
 	lock_free(lock);
 	lock = NULL;
 	operator_close(&admin);
 	admin = (struct operator){.backend = NULL };
 	text_free(&visited);
-	for (int i = 0; i < fake.session_count; i++)
-		left += !fake.sessions[i].freed;
-	left += fake_replies;
-	fake.session_count = fake_replies = 0;
-	return left > 0 ? -1 : 0;
+	text_free(&tokens_seen);
+	return servers_are_unused() ? 0 : -1;
 }
 
 void
@@ -72,7 +79,10 @@ fresh(const struct lock_backend *backend, int servers)
 	};
 
 	assert_int_equal(close_fixture(NULL), 0);
-	fake_reset(servers);
+	servers_reset(servers);
+	RULES({ .to = "SUBSCRIBE", .reply = SUBSCRIBED },
+	    { .to = "CLIENT ID", .reply = "7" },
+	    { .to = "TYPE", .reply = "+none", .quiet = true });
 	want = (struct lock_request){ .backend = backend,
 		.name = "job",
 		.chain = "",
@@ -84,15 +94,10 @@ fresh(const struct lock_backend *backend, int servers)
 	terms_init(&want.terms, 30000, -1, -1);
 }
 
-static const struct session_settings fixture_settings = { .url = fake.urls,
-	.client_name = "netflock",
-	.connect_ns = 5000 * DEADLINE_MS,
-	.attempt_ns = IO_MS * DEADLINE_MS };
-
 void
 open_lock(void)
 {
-	lock = lock_new(&want, &fixture_settings, NULL);
+	lock = lock_new(&want, &settings, NULL);
 	assert_non_null(lock);
 }
 
@@ -102,8 +107,10 @@ run(enum lock_operation operation)
 	const struct lock_call call = { .operation = operation,
 		.deadline =
 		    clock_now + (operation == LOCK_HEAR ? 0 : want.terms.io) };
+	enum result result = lock_do(lock, &call, &out);
 
-	return lock_do(lock, &call, &out);
+	server_pass(0); /* the servers receive what it has not waited for */
+	return result;
 }
 
 int64_t
@@ -118,7 +125,7 @@ open_operator(void)
 {
 	admin.backend = want.backend;
 	admin.signal_ms = 700;
-	operator_open(&admin, &fixture_settings);
+	operator_open(&admin, &settings);
 	operator_interrupt(&admin, INTERRUPT_FD);
 	admin.deadline = deadline_after_ms(IO_MS);
 	why = (struct failure){ .status = 0 };
@@ -180,39 +187,72 @@ list(const char *match)
 	return operator_list(&admin, &walk, &why);
 }
 
-/* ------------------------------------------------------------------ */
-/* The topology: no server is a cluster. */
-
-enum result
-reshard_observe(struct reshard *r, struct session *s, int64_t deadline,
-    struct nodes **nodes, struct failure *f)
+const char *
+number_tokens(const char *text)
 {
-	static struct nodes one = { .count = 1 };
+	static struct text result;
+	const size_t len = TOKEN_SIZE - 1;
 
-	(void)r, (void)s, (void)deadline, (void)f;
-	*nodes = &one;
-	return RESULT_OK;
+	text_empty(&result);
+	while (*text != '\0') {
+		size_t at = 0;
+
+		if (strspn(text, "0123456789abcdef") != len) {
+			text_add(&result, text++, 1);
+			continue;
+		}
+		while (at < tokens_seen.len &&
+		       memcmp(tokens_seen.data + at, text, len) != 0)
+			at += len;
+		if (at == tokens_seen.len)
+			text_add(&tokens_seen, text, len);
+		text_format(&result, "#%zu", at / len + 1);
+		text += len;
+	}
+	return text_string(&result);
 }
 
-int64_t
-reshard_passes(const struct reshard *r)
+const char *
+sent(void)
 {
-	(void)r;
-	return 1;
+	return number_tokens(server_requests(ANY_SERVER));
 }
 
-enum result
-nodes_go(
-    struct session *s, const struct nodes *nodes, size_t n, struct failure *f)
+/* A goodbye is a script by its sha1, and at once by its source. */
+static bool
+is_goodbye(const struct request *r)
 {
-	(void)s, (void)nodes, (void)n, (void)f;
-	return RESULT_OK;
+	return r + 1 < server.log + server.log_count && r[1].link == r->link &&
+	       begins(r[1].line.data, "EVAL ") &&
+	       strcmp(r[1].line.data + strlen("EVAL "), r->line.data) == 0;
 }
 
-void
-nodes_free(struct nodes *nodes)
+const char *
+commands(void)
 {
-	(void)nodes;
+	static struct text all;
+	bool several = urls[0].next != nullptr;
+	char previous[32] = "", name[32];
+
+	server_pass(0);
+	text_empty(&all);
+	while (server.reported < server.log_count) {
+		const struct request *r = &server.log[server.reported++];
+		const char *line = is_goodbye(r) ? "goodbye" : r->line.data;
+
+		server.reported += is_goodbye(r);
+		if (r->quiet)
+			continue;
+		snprintf(
+		    name, sizeof(name), "%.*s", (int)strcspn(line, " ("), line);
+		if (!several || strcmp(name, previous) != 0)
+			text_format(&all, "%s%s%s", all.len > 0 ? " " : "",
+			    name, several ? ":" : "");
+		if (several)
+			text_format(&all, "%d", r->port);
+		memcpy(previous, name, sizeof(name));
+	}
+	return text_string(&all);
 }
 
 #endif

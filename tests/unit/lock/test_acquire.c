@@ -4,10 +4,11 @@
  * lock.c and acquire.c, on a backend that follows a script in simulated time.
  * The trace has each operation as NAME@TIME+BUDGET:SKIP, and each callback.
  */
-#include "redis/session/proxy.h"
-#include "redis/topology/failover.h"
-
 #include "lock/fixture.h"
+
+#include "redis/topology/discovery.h"
+
+#define HANGS (-1)
 
 /* The answer to one operation, except LOCK_LEAVE.  The last one repeats. */
 struct step {
@@ -31,7 +32,8 @@ struct scene {
 	const char *name;
 	struct step steps[8];
 	/* The caller: */
-	bool nonblock, full_attempt, alone, persistent, rerun, default_ttl;
+	bool nonblock, full_attempt, alone, persistent, rerun;
+	bool default_ttl, renewed;
 	int64_t wait_ms, retry_ms, connect_ms; /* 0: for ever, none, 5 s */
 	int notices;	/* how many patience.waiting wants */
 	int busy_calls; /* the last one returns BUSY_RESULT */
@@ -39,8 +41,9 @@ struct scene {
 	bool outages;
 	int64_t patient_ms; /* for patience.keep_waiting */
 	/* Its surroundings: */
-	int64_t signal_ms, failover_ms;
-	bool may_move, proxy, quorum;
+	int64_t signal_ms;
+	int node_timeout_ms; /* of a cluster; a failover takes twice that */
+	bool proxy, quorum;
 	/* What is expected: */
 	enum result result;
 	const char *trace, *failure;
@@ -64,9 +67,9 @@ note(const char *what)
 }
 
 static void
-scripted_open(struct lock *l, const struct session_settings *settings)
+scripted_open(struct lock *l, const struct session_settings *with)
 {
-	l->session = session_new(settings);
+	l->session = session_new(with);
 }
 
 static void
@@ -88,7 +91,7 @@ scripted_begin(struct lock *l, const struct lock_call *c)
 	assert_true(trace.len < 2000);
 	call = *c;
 	began = clock_now;
-	fake.event_at = DEADLINE_NEVER;
+	server.event_at = DEADLINE_NEVER;
 	if (c->operation == LOCK_LEAVE)
 		step_ends = l->interrupt_fd == -1 ? began : began + DEADLINE_MS;
 	else if (next_step->takes_ms == HANGS)
@@ -127,13 +130,15 @@ scripted_perform(
 			.ahead = s->ahead,
 			.unavailable = s->unavailable };
 	if (s->why != NULL)
-		failure_set(&o->failure,
-		    s->status != 0 ? s->status : STATUS_UNAVAILABLE, "%s",
-		    s->why);
+		failure_set_caused(&o->failure,
+		    s->status != 0 ? s->status : STATUS_UNAVAILABLE,
+		    strcmp(s->why, "closed") == 0 ? FAILURE_CLOSED
+						  : FAILURE_OTHER,
+		    "%s", s->why);
 	if (s->result == RESULT_OK)
 		l->lease_end = terms_lease_end(&l->want.terms, began);
-	fake.event_at = deadline_after_ms(s->event_ms > 0 ? s->event_ms : -1);
-	fake.unsettled = s->unsettled;
+	server.event_at = deadline_after_ms(s->event_ms > 0 ? s->event_ms : -1);
+	l->session->down = s->unsettled;
 	return s->result;
 }
 
@@ -160,32 +165,23 @@ static struct lock_backend scripted = { .size = sizeof(struct lock),
 	.watch = scripted_watch,
 	.publish = scripted_publish };
 
-struct failover
-failover_estimate(struct session *s, int64_t deadline)
+static void
+tell_node_timeout(const struct request *, struct rule *rule)
 {
-	assert_ptr_equal(s, lock->session);
-	assert_true(deadline > clock_now);
+	static char reply[64];
+
 	note("estimate");
-	return (struct failover){ .outage_ms = scene->failover_ms };
+	snprintf(reply, sizeof(reply), "[cluster-node-timeout '%d']",
+	    scene->node_timeout_ms);
+	rule->reply = reply;
 }
 
-bool
-proxy_suspected(const struct failure *f)
+/* If the scene has a signal, this request waits for it. */
+static void
+begin_diagnosis(const struct request *, struct rule *rule)
 {
-	return strcmp(f->text, "closed") == 0;
-}
-
-bool
-proxy_diagnose(const struct session_settings *settings, int64_t deadline,
-    int interrupt_fd, struct failure *f)
-{
-	assert_ptr_equal(settings->url, fake.urls);
-	assert_true(deadline > clock_now);
-	assert_int_equal(interrupt_fd, INTERRUPT_FD);
 	note("diagnose");
-	if (scene->proxy)
-		failure_set(f, STATUS_REFUSED, "proxy");
-	return scene->proxy;
+	rule->reply = scene->signal_ms > 0 ? NULL : "+PONG";
 }
 
 /* ------------------------------------------------------------------ */
@@ -237,12 +233,18 @@ set_up(const struct scene *s)
 	text_empty(&trace);
 	want.rerun = s->rerun;
 	want.default_ttl = s->default_ttl;
-	want.renewed = s->default_ttl || s->failover_ms > 0;
+	want.renewed = s->default_ttl || s->renewed;
 	open_lock();
 	lock->interrupt_fd = INTERRUPT_FD;
-	fake.interrupt_at =
+	server.interrupt_at =
 	    s->signal_ms > 0 ? AT(s->signal_ms) : DEADLINE_NEVER;
-	fake.may_move = s->may_move;
+	if (s->node_timeout_ms > 0)
+		locator_note_cluster(lock->session->locator);
+	RULES({ .to = "CONFIG GET", .serve = tell_node_timeout },
+	    { .to = "PING", .once = true, .serve = begin_diagnosis },
+	    { .to = "CLIENT SETNAME",
+		.closes = s->proxy,
+		.reply = s->proxy ? NULL : "+OK" });
 }
 
 static void
@@ -274,7 +276,10 @@ acquire(const struct scene *s)
 
 	set_up(s);
 	check(s, lock_acquire(lock, &patience, &out));
-	assert_int_equal(lock->session->holding, s->result == RESULT_OK);
+	assert_int_equal(
+	    lock->session->locator->holding, s->result == RESULT_OK);
+	assert_int_equal(lock->want.terms.ttl > want.terms.ttl,
+	    s->default_ttl && 2 * s->node_timeout_ms > 30000);
 }
 
 /* Define the test NAME, which plays each scene of a table. */
@@ -423,7 +428,7 @@ SCENES(a_waiter_asks_again_when_it_has_reason_to, acquire,
 	.trace = "try@0+5000 queue@0+7000 queue@7000+7000" },
     { .name = "the server may move",
 	.steps = { STEP(BUSY), STEP(WAITING, .takes_ms = 5), LAST(OK) },
-	.may_move = true,
+	.node_timeout_ms = 1,
 	.result = RESULT_OK,
 	.trace = "try@0+5000 queue@0+2000 queue@2005+2000" },
     { .name = "a notification advances the request",
@@ -516,7 +521,7 @@ SCENES(a_signal_ends_the_call_and_leaves_the_queue, acquire,
     { .name = "in a longer lease's renewal",
 	.steps = { STEP(OK), LAST(OK, .takes_ms = 50) },
 	.default_ttl = true,
-	.failover_ms = 35000,
+	.node_timeout_ms = 16500,
 	.signal_ms = 10,
 	.result = RESULT_INTERRUPTED,
 	.trace = "try@0+5000 estimate@0 renew@0+2000 leave@10+300" })
@@ -538,21 +543,27 @@ SCENES(a_lock_is_accepted_only_with_time_to_run_a_command, acquire,
 	.failure = "69: acquired too late: the reply took longer than the "
 		   "lease allows (raise --ttl)",
 	.trace = "try@0+5000 leave@24398+2000 leave@24400+30" },
-    { .name = "a given ttl stays",
+    { .name = "a given ttl stays, but the key outlives a node that is cut off",
 	.steps = { LAST(OK) },
-	.failover_ms = 35000,
+	.renewed = true,
+	.node_timeout_ms = 16500,
 	.result = RESULT_OK,
-	.trace = "try@0+5000 estimate@0" },
+	.trace = "try@0+5000 estimate@0 renew@0+2000" },
     { .name = "the default covers the failover",
 	.steps = { LAST(OK) },
 	.default_ttl = true,
-	.failover_ms = 1000,
+	.node_timeout_ms = 1,
 	.result = RESULT_OK,
-	.trace = "try@0+5000 estimate@0" },
+	.trace = "try@0+5000 estimate@0 renew@0+2000" },
+    { .name = "a single server has no failover",
+	.steps = { LAST(OK) },
+	.default_ttl = true,
+	.result = RESULT_OK,
+	.trace = "try@0+5000" },
     { .name = "the shorter lease still holds",
 	.steps = { STEP(OK), LAST(BROKEN, .why = "down") },
 	.default_ttl = true,
-	.failover_ms = 35000,
+	.node_timeout_ms = 16500,
 	.result = RESULT_OK,
 	.failure = "0: ",
 	.trace = "try@0+5000 estimate@0 renew@0+2000" },
@@ -560,7 +571,7 @@ SCENES(a_lock_is_accepted_only_with_time_to_run_a_command, acquire,
 	.steps = { STEP(OK), LAST(LOST) },
 	.wait_ms = 10,
 	.default_ttl = true,
-	.failover_ms = 35000,
+	.node_timeout_ms = 16500,
 	.result = RESULT_FAILED,
 	.failure = "69: the lock was lost before anything ran",
 	.trace = "try@0+10 estimate@0 renew@0+10 leave@0+2000 leave@10+30" })
@@ -649,19 +660,28 @@ SCENES(an_outage_is_reported_after_a_second_and_so_is_its_end, acquire,
 	.result = RESULT_INTERRUPTED,
 	.trace = "try@0+5000 slow@1000 try@1020+3980 leave@1500+300" })
 
+#define PROXY                                                                 \
+	"69: 's1' refuses CLIENT SETNAME: it closes the connection (no mode " \
+	"works through such a proxy: connect to the server itself)"
+
 SCENES(a_proxy_is_tested_after_two_closed_connections_in_a_row, acquire,
     { .name = "it refuses",
 	.steps = { LAST(BROKEN, .why = "closed") },
 	.proxy = true,
 	.wait_ms = 90,
 	.result = RESULT_FAILED,
-	.failure = "77: proxy",
+	.failure = PROXY,
 	.trace = "try@0+90 try@20+70 diagnose@20" },
     { .name = "it does not",
 	.steps = { LAST(BROKEN, .why = "closed", .reached = true) },
 	.wait_ms = 90,
 	.result = RESULT_FAILED,
 	.trace = "try@0+90 try@20+70 diagnose@20 try@60+30 leave@90+30" },
+    { .name = "a signal ends the test",
+	.steps = { LAST(BROKEN, .why = "closed") },
+	.signal_ms = 21,
+	.result = RESULT_INTERRUPTED,
+	.trace = "try@0+5000 try@20+4980 diagnose@20 leave@21+300" },
     { .name = "not in a row",
 	.steps = { STEP(BROKEN, .why = "closed"), STEP(BROKEN),
 	    LAST(BROKEN, .why = "closed") },
@@ -770,9 +790,9 @@ TEST(a_lock_that_came_too_late_is_sought_under_a_new_token)
 	const struct lock_patience patience = { .wait_until = DEADLINE_NEVER };
 
 	set_up(&late);
-	assert_string_equal(fake_number_tokens(lock->token), "#1");
+	assert_string_equal(number_tokens(lock->token), "#1");
 	assert_int_equal(lock_acquire(lock, &patience, &out), RESULT_OK);
-	assert_string_equal(fake_number_tokens(lock->token), "#2");
+	assert_string_equal(number_tokens(lock->token), "#2");
 }
 
 /* ------------------------------------------------------------------ */
@@ -858,11 +878,21 @@ TEST(a_second_release_is_a_loss_only_if_the_backend_remembers_releases)
 	assert_null(out.warning);
 }
 
-TEST(an_abandoned_lock_abandons_its_connection)
+TEST(an_abandoned_lock_abandons_its_server_and_its_sentinels)
 {
-	set_up(&(const struct scene){ .name = "abandon" });
+	fresh(&scripted, 1);
+	assert_int_equal(
+	    url_parse("redis+sentinel://127.0.0.1:2/m", urls, NULL), 0);
+	settings.finder = &discovery;
+	ON("SENTINEL", "[ip 127.0.0.1 port '1']");
+	open_lock();
+	lock->interrupt_fd = INTERRUPT_FD;
+	servers_connect(lock->session);
+	assert_int_equal(server_connections(ANY_SERVER), 2);
 	lock_abandon(lock);
-	assert_true(lock->session->abandoned && lock->interrupt_fd == -1);
+	assert_int_equal(server_connections(ANY_SERVER), 0);
+	assert_int_equal(lock->interrupt_fd, -1);
+	url_free(urls);
 }
 
 TEST(the_same_survivors_are_published_once)
@@ -885,7 +915,7 @@ TEST(a_sleep_reports_what_ended_it)
 	step_ends = AT(19);
 	assert_int_equal(lock_sleep(lock, AT(20), true), LOCK_READABLE);
 	assert_int_equal(elapsed_ms(), 19);
-	fake.event_at = AT(25);
+	server.event_at = AT(25);
 	assert_int_equal(lock_sleep(lock, AT(30), false), LOCK_SLEPT);
 	step_ends = DEADLINE_NEVER;
 	assert_int_equal(lock_sleep(lock, AT(40), true), LOCK_READABLE);
@@ -974,7 +1004,7 @@ TEST(no_lock_is_always_held_and_never_expires)
 	int64_t wake_at = 0;
 
 	fresh(&lock_none, 1);
-	fake.may_move = fake.unsettled = want.default_ttl = true;
+	want.default_ttl = true;
 	open_lock();
 	assert_int_equal(lock->interrupt_fd, -1);
 	assert_int_equal(lock_acquire(lock, &patience, &out), RESULT_OK);

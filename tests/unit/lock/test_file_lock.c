@@ -24,7 +24,7 @@ set_up(const char *name)
 {
 	fresh(&lock_file, 1);
 	host_reset();
-	snprintf(fake.urls[0].directory, 8, "d");
+	snprintf(urls[0].directory, 8, "d");
 	want.name = name;
 	want.token = "web1";
 }
@@ -537,7 +537,7 @@ TEST(in_gvisor_the_processes_that_have_the_file_open_stand_in)
 	host.gvisor = false;
 	assert_int_equal(find("job"), 1);
 	open_operator();
-	assert_true(fake_begins(inspect(), "78: cannot read '/proc/locks': "));
+	assert_true(begins(inspect(), "78: cannot read '/proc/locks': "));
 	assert_int_equal(list(NULL), RESULT_FAILED);
 }
 
@@ -620,7 +620,7 @@ TEST(a_lock_that_cannot_be_examined_is_not_called_free)
 	set_up("job");
 	open_operator();
 	assert_int_equal(chmod("d", 0), 0);
-	assert_true(fake_begins(inspect(), "77: cannot examine 'd/job': "));
+	assert_true(begins(inspect(), "77: cannot examine 'd/job': "));
 	assert_int_equal(rmdir("d"), 0);
 	assert_string_equal(inspect(),
 	    "78: cannot examine 'd/job': there is no such directory");
@@ -693,7 +693,7 @@ TEST(a_reset_signals_only_the_netflock_that_it_names)
 		assert_int_equal(
 		    host.signalled, r.count + rows[i].error > 0 ? ANN : 0);
 		assert_true(rows[i].failure == NULL ||
-			    fake_begins(failure_text(&why), rows[i].failure));
+			    begins(failure_text(&why), rows[i].failure));
 	}
 	assert_true(
 	    host.signal == SIGTERM && host.signal_value == SIGNAL_RESET_VALUE);

@@ -3,6 +3,7 @@
 /* portalocker's kind of lock, beside other subscribers of a simulated server.
  */
 #include "lock/portalocker/portalocker.h"
+#include "redis/topology/discovery.h"
 
 #include "lock/fixture.h"
 
@@ -31,40 +32,39 @@
 
 extern const struct lock_backend lock_portalocker;
 
-/* In the order in which a lock makes them. */
-enum { REQUESTS, ANSWERS, FIRST_SEAT, SECOND_SEAT = 4 };
-
 static struct {
 	const char *answers[3];
 	int64_t from_ms;  /* before that they are not subscribed */
-	int64_t delay_ms; /* of their answers */
+	int delay_ms;	  /* of their answers */
 	bool drops_pings; /* ours do not reach our own subscriptions */
 	bool pings;	  /* somebody sends one along with each of ours */
 } peers;
 
+/* What the script does, and how the other subscribers react to its ping. */
 static void
-serve(const struct session_request *q, struct fake_rule *rule)
+look(const struct request *request, struct rule *rule)
 {
+	enum { CHANNEL = 3, TEXT, PRIVATE_CHANNEL, OWN_COUNT };
+	const char *channel = reply_text(reply_at(request->words, CHANNEL));
+	const char *text = reply_text(reply_at(request->words, TEXT));
 	static char count[16];
 	struct portalocker_ping ping;
 	int n = 0;
 
-	if (q->script != &script_portalocker_look || rule->result != RESULT_OK)
+	rule->reply = "-1";
+	if (server_subscribers(channel) <
+	    reply_number(reply_at(request->words, OWN_COUNT)))
 		return;
-	if (q->argc == 4 && fake_subscribers(q->argv[0]) < *q->argv[3] - '0') {
-		rule->reply = ":-1";
-		return;
-	}
 	for (; clock_now >= AT(peers.from_ms) && peers.answers[n] != NULL; n++)
-		if (portalocker_read_ping(q->argv[1], q->argv[0], &ping) &&
+		if (portalocker_read_ping(text, channel, &ping) &&
 		    peers.answers[n][0] != '\0')
-			fake_publish(
+			server_publish(
 			    ping.response, peers.answers[n], peers.delay_ms);
-	if (q->argv[1][0] != '\0' && !peers.drops_pings)
-		fake_publish(q->argv[0], q->argv[1], 0);
+	if (text[0] != '\0' && !peers.drops_pings)
+		server_publish(channel, text, 0);
 	if (peers.pings)
-		fake_publish(q->argv[0], PING("x", ""), 0);
-	snprintf(count, sizeof(count), ":%d", n + fake_subscribers(q->argv[0]));
+		server_publish(channel, PING("x", ""), 0);
+	snprintf(count, sizeof(count), "%d", n + server_subscribers(channel));
 	rule->reply = count;
 }
 
@@ -74,8 +74,51 @@ set_up(const char *peer)
 	fresh(&lock_portalocker, 1);
 	memset(&peers, 0, sizeof(peers));
 	peers.answers[0] = peer;
-	fake.serve = serve;
+	ON(LOOK, .serve = look);
 	want.token = "m";
+}
+
+static struct portalocker *
+ours(void)
+{
+	return (struct portalocker *)lock;
+}
+
+/* The server's end of our Nth open subscription to CHANNEL, from 0 on. */
+static struct link *
+subscription(const char *channel, int n)
+{
+	struct link *link = server.links;
+
+	assert_true(server_subscribers(channel) > n);
+	while (!server_is_subscriber(link, channel) || n-- > 0)
+		link++;
+	return link;
+}
+
+/* LINK now leads to a former master, which the channel "old" stands for. */
+static void
+strand(struct link *link)
+{
+	text_empty(&link->channels);
+	text_put(&link->channels, " old ");
+}
+
+/* A copy of the descriptor, as a forked process has.  Only a hang-up ends it.
+ */
+static int
+share(const struct link *link)
+{
+	return dup(link->client_fd);
+}
+
+/* The lock believes that its open connections have TLS. */
+static void
+pretend_tls(void)
+{
+	static struct url with_tls = { .tls = true };
+
+	lock->settings.url = &with_tls;
 }
 
 static void
@@ -83,7 +126,7 @@ hold(void)
 {
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_OK);
-	(void)fake_commands();
+	(void)commands();
 }
 
 /* ------------------------------------------------------------------ */
@@ -102,35 +145,37 @@ TEST(a_name_is_printable_ascii_without_spaces)
 
 TEST(a_free_lock_is_taken_by_subscribing_and_looking_again)
 {
-	const struct session *seat = &fake.sessions[SECOND_SEAT];
-
 	set_up(NULL);
-	ON(LOOK, .delay_ms = 1);
+	ON(LOOK, .serve = look, .delay_ms = 1);
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_OK);
-	assert_sent(LOOK "(job) ''; SUBSCRIBE job job-#1; "
-			 "SUBSCRIBE job job-#1; " LOOK
+	assert_sent(LOOK "(job) '', SUBSCRIBE job job-#1, "
+			 "SUBSCRIBE job job-#1, " LOOK
 			 "(job) " PING("#2", ",\"number\":2") " job-#1 2");
 	assert_int_equal(lock->lease_end, AT(1 + SETTLE_MS + LEASE_MS));
 	assert_true(out.connected && out.reached && out.subscribed);
-	assert_true(lock->fence == -1 && lock->session == fake.sessions);
-	assert_string_equal(seat->client_name, "netflock/m/job");
-	assert_true(seat->kept && seat->cap == PORTALOCKER_LONGEST);
-	assert_ptr_equal(seat->root, lock->session);
-	assert_ptr_equal(fake.sessions[ANSWERS].root, lock->session);
+	assert_true(lock->fence == -1 && lock->session == ours()->requests);
+	assert_string_equal(last("CLIENT"), "CLIENT SETNAME netflock/m/job");
+	assert_int_equal(ours()->subscriptions[1]->cap, PORTALOCKER_LONGEST);
+	assert_ptr_equal(ours()->subscriptions[1]->primary, lock->session);
+	assert_ptr_equal(ours()->answers->primary, lock->session);
 	assert_int_equal(lock->want.terms.renew, want.terms.renew);
 	assert_int_equal(next_event(9000), 9000);
 
 	assert_int_equal(lock_start_over(lock, NULL), 0);
-	assert_int_equal(fake_subscribers("job"), 0);
+	assert_int_equal(server_subscribers("job"), 0);
 	assert_run(LOCK_TRY, RESULT_OK);
 	assert_commands(LOOK " " ENTERS);
 
 	set_up(NULL);
 	want.limit = 0;
-	fake.sentinels = true;
 	hold();
-	assert_int_equal(fake_subscribers("job"), 1);
+	assert_int_equal(server_subscribers("job"), 1);
+
+	set_up(NULL);
+	urls[0].several.hosts[0] = urls[0].several.service[0] = 'x';
+	settings.finder = &discovery;
+	open_lock();
 	assert_int_equal(lock->want.terms.renew, 1000 * DEADLINE_MS);
 }
 
@@ -191,19 +236,19 @@ TEST(another_subscriber_keeps_us_out_until_it_is_known_to_yield)
 		open_lock();
 		result = run(c->queues ? LOCK_QUEUE : LOCK_TRY);
 		if (result != c->result || elapsed_ms() != c->ms ||
-		    fake_subscribers("job") != c->seats ||
+		    server_subscribers("job") != c->seats ||
 		    out.subscribed != (c->seats > 0) ||
-		    (result == RESULT_OK && fake.sessions[ANSWERS].open))
+		    (result == RESULT_OK && session_is_open(ours()->answers)))
 			fail_msg("row %zu: result %d after %d ms, %d seats\n",
 			    i, result, (int)elapsed_ms(),
-			    fake_subscribers("job"));
+			    server_subscribers("job"));
 	}
 }
 
 TEST(answers_get_longer_on_a_slow_network_and_late_ones_do_not_count)
 {
 	set_up(MUTE);
-	ON(LOOK, .delay_ms = 10);
+	ON(LOOK, .serve = look, .delay_ms = 10);
 	open_lock();
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_int_equal(elapsed_ms(), 20 + 100 + 2 * 10);
@@ -241,14 +286,14 @@ TEST(a_signal_ends_any_request_and_leaving_undoes_it)
 	for (size_t i = 0; i < COUNT(requests); i++) {
 		set_up(NULL);
 		peers.pings = true;
-		ON(requests[i], .interrupts = true, .delay_ms = HANGS);
+		ON(requests[i], .interrupts = true);
 		open_lock();
 		lock->interrupt_fd = INTERRUPT_FD;
 		assert_run(LOCK_TRY, RESULT_INTERRUPTED);
 		assert_true(elapsed_ms() <= SETTLE_MS);
 		lock->interrupt_fd = -1;
 		assert_run(LOCK_LEAVE, RESULT_OK);
-		assert_int_equal(fake_subscribers("job"), 0);
+		assert_int_equal(server_subscribers("job"), 0);
 	}
 }
 
@@ -257,7 +302,7 @@ TEST(an_answer_that_has_arrived_by_the_time_of_a_signal_counts)
 	for (int late = 0; late < 2; late++) {
 		set_up(HOLDER);
 		peers.delay_ms = 50 + late;
-		fake.interrupt_at = AT(50);
+		server.interrupt_at = AT(50);
 		open_lock();
 		lock->interrupt_fd = INTERRUPT_FD;
 		assert_run(LOCK_TRY, late ? RESULT_INTERRUPTED : RESULT_BUSY);
@@ -267,14 +312,14 @@ TEST(an_answer_that_has_arrived_by_the_time_of_a_signal_counts)
 TEST(a_contender_with_one_subscription_adds_the_other_before_it_asks)
 {
 	set_up(NULL);
-	ON("SUBSCRIBE", .times = 1);
-	ON("SUBSCRIBE", .result = RESULT_RETRY, .times = 1);
+	RULES({ .to = "SUBSCRIBE", .reply = SUBSCRIBED, .once = true },
+	    { .to = "SUBSCRIBE", .reply = "-TRYAGAIN", .once = true });
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_RETRY);
 	assert_commands(LOOK " SUBSCRIBE SUBSCRIBE");
 	assert_run(LOCK_TRY, RESULT_OK);
 	assert_commands("SUBSCRIBE " LOOK);
-	assert_int_equal(fake_subscribers("job"), 2);
+	assert_int_equal(server_subscribers("job"), 2);
 }
 
 TEST(a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free)
@@ -292,7 +337,7 @@ TEST(a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free)
 	assert_run(LOCK_HEAR, RESULT_WAITING);
 	assert_int_in_range(out.ask_again, AT(1075), AT(1125));
 
-	fake_publish(fake.sessions[ANSWERS].channel, "free", 5);
+	server_publish(ours()->ping.response, "free", 5);
 	assert_int_equal(next_event(9000), 1005);
 	assert_run(LOCK_HEAR, RESULT_WAITING);
 	assert_int_equal(out.ask_again, 0);
@@ -319,10 +364,10 @@ our_answer(enum lock_operation operation)
 {
 	struct portalocker_answer a;
 
-	fake_publish("job", PING("x", ""), 0);
+	server_publish("job", PING("x", ""), 0);
 	(void)run(operation);
 	portalocker_read_answer(
-	    fake_last("PUBLISH job-x ")->text + strlen("PUBLISH job-x "), &a);
+	    last("PUBLISH job-x ") + strlen("PUBLISH job-x "), &a);
 	return a;
 }
 
@@ -333,12 +378,12 @@ TEST(a_holder_answers_a_ping_on_each_subscription)
 	set_up(NULL);
 	want.replace_at = AT(-5);
 	hold();
-	fake_publish("job", "no ping", 80);
+	server_publish("job", "no ping", 80);
 	assert_int_equal(next_event(9000), 100);
-	ON("PUBLISH", .result = RESULT_BROKEN, .times = 1);
+	ON("PUBLISH", .closes = true, .once = true);
 	a = our_answer(LOCK_LISTEN);
 	assert_commands("PUBLISH PUBLISH");
-	assert_ptr_equal(fake_last("PUBLISH")->session, lock->session);
+	assert_true(session_is_open(lock->session));
 	assert_int_equal(out.failure.status, 0);
 	assert_string_equal(a.id, "m");
 	assert_string_equal(a.owner.user, "ann");
@@ -364,11 +409,11 @@ TEST(a_writer_waits_as_pending_and_claims_the_lock_before_it_takes_it)
 	open_lock();
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
-	fake_publish("job", ORDER("reset", "m"), 0);
+	server_publish("job", ORDER("reset", "m"), 0);
 	a = our_answer(LOCK_HEAR);
 	assert_true(a.mode == PORTALOCKER_PENDING && a.elected && !a.claims);
 	assert_true(a.held_ms == SETTLE_MS && a.lease_ms == -1 && !a.revoked);
-	(void)fake_commands();
+	(void)commands();
 	peers.answers[0] = NULL;
 	assert_run(LOCK_QUEUE, RESULT_OK);
 	assert_commands(LOOK " " LOOK);
@@ -378,9 +423,9 @@ TEST(a_writer_waits_as_pending_and_claims_the_lock_before_it_takes_it)
 	open_lock();
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	peers.answers[1] = MUTE;
-	fake_publish("job", PING("x", ""), 500);
+	server_publish("job", PING("x", ""), 500);
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
-	assert_non_null(strstr(fake_last("PUBLISH")->text, "\"pending\""));
+	assert_non_null(strstr(last("PUBLISH"), "\"pending\""));
 
 	/* Another pending writer hears of the claim for two seconds. */
 	set_up(READER);
@@ -405,16 +450,16 @@ TEST(a_contender_claims_only_an_exclusive_lock)
 		want.limit = limit;
 		open_lock();
 		lock->interrupt_fd = INTERRUPT_FD;
-		fake.interrupt_at = AT(5);
+		server.interrupt_at = AT(5);
 		assert_int_equal(
 		    lock_do(lock, &call, &out), RESULT_INTERRUPTED);
 		lock->interrupt_fd = -1;
 		a = our_answer(LOCK_HEAR);
 		assert_true(a.elected == limit && a.claims == limit);
 		assert_int_equal(a.held_ms, 5);
-		fake.sessions[FIRST_SEAT].ends_at = clock_now;
+		servers_close(subscription("job", 0), 0);
 		assert_run(LOCK_HEAR, RESULT_RETRY);
-		assert_true(fake_subscribers("job") == 0 && !out.subscribed);
+		assert_true(server_subscribers("job") == 0 && !out.subscribed);
 	}
 }
 
@@ -426,13 +471,13 @@ TEST(a_renewal_needs_its_ping_back_and_comes_before_answers)
 	set_up(NULL);
 	hold();
 	advance_to(100);
-	ON(LOOK, .delay_ms = 10);
+	ON(LOOK, .serve = look, .delay_ms = 10);
 	assert_run(LOCK_RENEW, RESULT_OK);
 	assert_int_equal(lock->lease_end, AT(100 + LEASE_MS));
 
 	peers.drops_pings = true;
-	fake_publish("job", PING("x", ""), IO_MS / 2);
-	fake_publish("job", PING("y", ""), IO_MS / 2 + 1);
+	server_publish("job", PING("x", ""), IO_MS / 2);
+	server_publish("job", PING("y", ""), IO_MS / 2 + 1);
 	assert_run(LOCK_RENEW, RESULT_RETRY);
 	assert_commands(LOOK " " LOOK " PUBLISH PUBLISH");
 	assert_int_equal(elapsed_ms(), 110 + IO_MS);
@@ -440,18 +485,18 @@ TEST(a_renewal_needs_its_ping_back_and_comes_before_answers)
 	    "69: the subscription did not receive its test message");
 	assert_int_equal(lock->lease_end, AT(100 + LEASE_MS));
 
-	ON(LOOK, .result = RESULT_BROKEN);
+	ON(LOOK, .closes = true);
 	assert_run(LOCK_RENEW, RESULT_RETRY);
 	assert_true(!out.connected && out.subscribed);
-	assert_failure(&out.failure, "69: s1 is down");
-	fake.sessions[SECOND_SEAT].ends_at = AT(5000);
+	assert_failure(&out.failure, "69: " S1_CLOSED);
+	servers_close(subscription("job", 1), 5000 - (int)elapsed_ms());
 	assert_int_equal(next_event(9000), 5000);
 	for (int i = 0; i < 2; i++) {
 		assert_run(LOCK_RENEW, RESULT_LOST);
 		assert_failure(
 		    &out.failure, "76: the server ended the subscription");
-		assert_true(
-		    out.loss == LOCK_LOSS_GONE && fake_subscribers("job") == 0);
+		assert_true(out.loss == LOCK_LOSS_GONE &&
+			    server_subscribers("job") == 0);
 	}
 }
 
@@ -484,19 +529,19 @@ TEST(a_holder_obeys_orders_that_name_its_token)
 		want.handback = rows[i].script;
 		hold();
 		(void)our_answer(LOCK_LISTEN);
-		fake_publish("job", rows[i].order, 0);
+		server_publish("job", rows[i].order, 0);
 		assert_run(LOCK_LISTEN,
 		    rows[i].failure != NULL ? RESULT_LOST : RESULT_OK);
 		if (rows[i].failure == NULL)
 			continue;
 		assert_failure(&out.failure, rows[i].failure);
 		assert_int_equal(out.loss, rows[i].loss);
-		assert_int_equal(fake_subscribers("job"), released ? 0 : 2);
-		assert_non_null(strstr(fake_last("PUBLISH")->text,
+		assert_int_equal(server_subscribers("job"), released ? 0 : 2);
+		assert_non_null(strstr(last("PUBLISH"),
 		    released ? "job-op free" : "\"revoked\":true"));
 		assert_int_equal(lock_renew(lock, AT(900), true, &out),
 		    released ? RESULT_LOST : RESULT_OK);
-		fake.sessions[FIRST_SEAT].ends_at = clock_now;
+		server_push((struct rule){ .closes = true });
 		assert_run(LOCK_RELEASE, RESULT_LOST);
 		assert_int_equal(out.loss, rows[i].loss);
 	}
@@ -507,29 +552,27 @@ TEST(a_release_notifies_the_longest_waiter_unless_one_must_poll)
 	for (int python = 0; python < 2; python++) {
 		set_up(NULL);
 		hold();
-		fake_publish("job", PING("a", ",\"number\":2"), 0);
-		fake_publish("job", PING("b", ",\"number\":3"), 0);
+		server_publish("job", PING("a", ",\"number\":2"), 0);
+		server_publish("job", PING("b", ",\"number\":3"), 0);
 		if (python)
-			fake_publish("job", PING("p", ""), 0);
-		fake_publish("job", PING("c", ",\"number\":3"), 0);
-		fake.hang_up_ms = 30;
+			server_publish("job", PING("p", ""), 0);
+		server_publish("job", PING("c", ",\"number\":3"), 0);
+		server.hang_up_ms = 30;
 		assert_run(LOCK_RELEASE, RESULT_OK);
 		assert_commands(python ? LOOK : LOOK " PUBLISH");
 		assert_int_equal(elapsed_ms(), SETTLE_MS + 30);
-		assert_true(fake.sessions[FIRST_SEAT].hung_up &&
-			    fake.sessions[SECOND_SEAT].hung_up);
 		if (!python)
 			assert_string_equal(
-			    fake_last("PUBLISH")->text, "PUBLISH job-b free");
+			    last("PUBLISH"), "PUBLISH job-b free");
 	}
 	set_up(NULL);
 	hold();
-	fake.hang_up_ms = HANGS;
-	fake_publish("job", PING("x", ""), 0);
+	server.hang_up_ms = FOR_EVER;
+	server_publish("job", PING("x", ""), 0);
 	assert_run(LOCK_LEAVE, RESULT_OK);
 	assert_commands("");
 	assert_int_equal(elapsed_ms(), SETTLE_MS + IO_MS);
-	assert_int_equal(fake_subscribers("job"), 0);
+	assert_int_equal(server_subscribers("job"), 0);
 	assert_run(LOCK_RENEW, RESULT_LOST);
 }
 
@@ -538,23 +581,24 @@ TEST(a_process_that_left_the_lock_to_another_keeps_its_subscriptions)
 	set_up(NULL);
 	hold();
 	lock_abandon(lock);
-	assert_true(!lock->session->open && fake_subscribers("job") == 2);
+	assert_true(
+	    !session_is_open(lock->session) && server_subscribers("job") == 2);
 	(void)our_answer(LOCK_LISTEN);
-	(void)fake_commands();
+	(void)commands();
 	assert_run(LOCK_RELEASE, RESULT_OK);
 	assert_commands("");
 
 	/* With TLS it cannot read them, and sees only their end. */
 	set_up(NULL);
-	fake.urls[0].tls = true;
 	hold();
+	pretend_tls();
 	(void)our_answer(LOCK_LISTEN);
-	(void)fake_commands();
+	(void)commands();
 	lock_abandon(lock);
-	fake_publish("job", PING("x", ""), 0);
+	server_publish("job", PING("x", ""), 0);
 	assert_run(LOCK_RENEW, RESULT_OK);
 	assert_commands(LOOK);
-	fake.sessions[FIRST_SEAT].ends_at = AT(5000);
+	servers_close(subscription("job", 0), 5000 - SETTLE_MS);
 	assert_int_equal(next_event(9000), 5000);
 	assert_run(LOCK_LISTEN, RESULT_LOST);
 }
@@ -562,15 +606,14 @@ TEST(a_process_that_left_the_lock_to_another_keeps_its_subscriptions)
 /* ------------------------------------------------------------------ */
 /* Failovers */
 
-/* The subscriptions stay behind, on the channel "old". */
+/* Do what the Sentinels' finder does.  The subscriptions stay behind. */
 static void
 fail_over(int64_t promoted_at)
 {
-	for (int i = 0; i < fake.session_count; i++)
-		if (strcmp(fake.sessions[i].channel, "job") == 0)
-			snprintf(fake.sessions[i].channel, 8, "old");
-	fake.server_id++;
-	fake.promoted_at = promoted_at;
+	while (server_subscribers("job") > 0)
+		strand(subscription("job", 0));
+	locator_found(lock->session->locator, urls, false);
+	lock->session->locator->sentinels.promoted_at = promoted_at;
 }
 
 TEST(a_holder_follows_a_new_master_if_it_is_in_time_and_alone)
@@ -616,6 +659,8 @@ TEST(a_holder_follows_a_new_master_if_it_is_in_time_and_alone)
 		set_up(NULL);
 		want.limit = !rows[i].shared;
 		hold();
+		int copy = share(subscription("job", 0));
+
 		fail_over(rows[i].promoted_at);
 		peers.answers[0] = rows[i].peer;
 		advance_to(rows[i].at_ms);
@@ -624,13 +669,13 @@ TEST(a_holder_follows_a_new_master_if_it_is_in_time_and_alone)
 		assert_failure(&out.failure, failure != NULL ? failure : "0: ");
 		assert_int_equal(
 		    elapsed_ms(), rows[i].at_ms + rows[i].takes_ms);
-		assert_int_equal(fake_subscribers("job"), seats);
-		assert_int_equal(fake_subscribers("old"), seats);
-		assert_int_equal(fake.sessions[FIRST_SEAT].hung_up, seats == 0);
-		(void)fake_commands();
+		assert_int_equal(server_subscribers("job"), seats);
+		assert_int_equal(server_subscribers("old"), seats);
+		(void)commands();
 		assert_run(LOCK_RELEASE, seats > 0 ? RESULT_OK : RESULT_LOST);
 		assert_commands(seats > 0 ? LOOK : "");
-		assert_int_equal(fake_subscribers("old"), 0);
+		assert_int_equal(server_subscribers("old"), 0);
+		close(copy);
 	}
 }
 
@@ -638,34 +683,36 @@ TEST(subscriptions_count_only_on_the_server_that_runs_the_ping)
 {
 	for (int unreadable = 0; unreadable < 2; unreadable++) {
 		set_up(NULL);
-		fake.urls[0].tls = true;
 		hold();
+		pretend_tls();
 		if (unreadable)
 			lock_abandon(lock);
-		snprintf(fake.sessions[SECOND_SEAT].channel, 8, "old");
+		strand(subscription("job", 1));
 		peers.answers[0] = HOLDER;
 		assert_run(LOCK_RENEW, RESULT_LOST);
-		assert_int_equal(fake_subscribers("old"), 0);
+		assert_int_equal(server_subscribers("old"), 0);
 	}
 
 	/* A pending writer subscribes again before it acquires the lock. */
 	set_up(READER);
 	open_lock();
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
-	fail_over(0);
-	fake.server_id--;
+	for (int i = 0; i < 2; i++)
+		strand(subscription("job", 0));
 	peers.answers[0] = NULL;
 	assert_run(LOCK_QUEUE, RESULT_OK);
-	assert_int_equal(fake_subscribers("job"), 2);
-	assert_int_equal(fake_subscribers("old"), 0);
+	assert_int_equal(server_subscribers("job"), 2);
+	assert_int_equal(server_subscribers("old"), 0);
 }
 
 TEST(a_holder_follows_one_failover_after_another)
 {
 	set_up(NULL);
 	hold();
+	int copy = share(subscription("job", 0));
+
 	/* New subscriptions are this process's own, so it can read them. */
-	fake.urls[0].tls = true;
+	pretend_tls();
 	lock_abandon(lock);
 	for (int ms = 4000; ms <= 8000; ms += 4000) {
 		advance_to(ms);
@@ -673,25 +720,25 @@ TEST(a_holder_follows_one_failover_after_another)
 		peers.answers[0] =
 		    SAYS("m", "exclusive", ",\"host\":\"web1\",\"pid\":42");
 		assert_run(LOCK_RENEW, RESULT_OK);
-		assert_false(fake.sessions[ANSWERS].open);
-		assert_int_equal(fake_subscribers("old"), 2);
-		(void)fake_commands();
+		assert_false(session_is_open(ours()->answers));
+		assert_int_equal(server_subscribers("old"), 2);
+		(void)commands();
 		assert_run(LOCK_RENEW, RESULT_OK);
 		assert_commands(LOOK);
 	}
 	assert_true(our_answer(LOCK_LISTEN).guard);
-	assert_true(fake.sessions[FIRST_SEAT].hung_up);
-	fake.sessions[FIRST_SEAT].ends_at = clock_now;
+	close(copy);
+	servers_close(subscription("job", 0), 0);
 	assert_run(LOCK_LISTEN, RESULT_LOST);
-	assert_int_equal(fake_subscribers("old"), 0);
+	assert_int_equal(server_subscribers("old"), 0);
 }
 
 TEST(nobody_takes_a_lock_on_a_new_master_before_its_holder_could_follow)
 {
 	set_up(NULL);
-	fail_over(AT(0));
 	want.terms.io = 2599 * DEADLINE_MS;
 	open_lock();
+	fail_over(AT(0));
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_run(LOCK_TRY, RESULT_RETRY);
 	assert_failure(&out.failure, "69: the master has just changed, and a "
@@ -702,10 +749,10 @@ TEST(nobody_takes_a_lock_on_a_new_master_before_its_holder_could_follow)
 
 	/* The time to find out who holds it begins afterwards. */
 	set_up(MUTE);
-	fail_over(AT(0));
 	peers.from_ms = 1;
 	want.terms.io = 9000 * DEADLINE_MS;
 	open_lock();
+	fail_over(AT(0));
 	assert_run(LOCK_TRY, RESULT_BUSY);
 	assert_int_equal(elapsed_ms(), 2500 + 1060);
 
@@ -716,10 +763,10 @@ TEST(nobody_takes_a_lock_on_a_new_master_before_its_holder_could_follow)
 	fail_over(clock_now);
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_true(
-	    fake_subscribers("job") == 2 && fake_subscribers("old") == 0);
+	    server_subscribers("job") == 2 && server_subscribers("old") == 0);
 	peers.answers[0] = NULL;
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
-	assert_int_equal(fake_subscribers("job"), 0);
+	assert_int_equal(server_subscribers("job"), 0);
 }
 
 /* ------------------------------------------------------------------ */
@@ -767,7 +814,7 @@ TEST(status_shows_what_each_subscriber_answers)
 		assert_string_equal(inspect(), rows[i].text);
 		assert_int_equal(elapsed_ms(), rows[i].ms);
 	}
-	assert_string_equal(fake_number_tokens(fake_last(LOOK)->text),
+	assert_string_equal(number_tokens(last(LOOK)),
 	    LOOK "(job) " PING("#1", ",\"number\":1"));
 }
 
@@ -775,12 +822,11 @@ TEST(status_lists_the_connections_only_if_the_server_is_full)
 {
 	for (int full = 0; full < 2; full++) {
 		set_up(HOLDER);
-		ON("SUBSCRIBE", .result = RESULT_RETRY,
-		    .why = full ? "OOM x" : "LOADING OOM x");
-		ON("CLIENT LIST", .reply = "id=2 name=netflock/z/job sub=2");
+		ON("SUBSCRIBE", full ? "-OOM x" : "-LOADING OOM x");
+		ON("CLIENT LIST", "$id=2 name=netflock/z/job sub=2");
 		open_operator();
-		assert_non_null(strstr(
-		    inspect(), full ? "token=z id=netflock/z" : "69: LOADING"));
+		assert_non_null(strstr(inspect(),
+		    full ? "token=z id=netflock/z" : "69: 's1' says: LOADING"));
 	}
 }
 
@@ -791,14 +837,14 @@ TEST(status_reports_a_failure_as_such)
 	admin.token = "z";
 	assert_string_equal(inspect(), "incomplete");
 	admin.deadline = deadline_after_ms(IO_MS);
-	ON(LOOK, .delay_ms = HANGS, .times = 1);
-	assert_string_equal(inspect(), "69: s1 is slow");
+	ON(LOOK, .once = true);
+	assert_string_equal(inspect(), "69: " S1_SLOW);
 	admin.deadline = deadline_after_ms(IO_MS);
-	ON("SUBSCRIBE", .result = RESULT_REFUSED, .times = 1);
-	assert_string_equal(inspect(), "69: s1 is down");
-	fake.interrupt_at = deadline_after_ms(5);
+	ON("SUBSCRIBE", DENIED, .once = true);
+	assert_string_equal(inspect(), "77: " S1_DENIED);
+	server.interrupt_at = deadline_after_ms(5);
 	assert_string_equal(inspect(), "interrupted");
-	ON("SUBSCRIBE", .delay_ms = HANGS);
+	ON("SUBSCRIBE");
 	assert_string_equal(inspect(), "interrupted");
 }
 
@@ -829,8 +875,8 @@ TEST(the_age_of_a_replace_becomes_an_instant_of_our_clock)
 	}
 }
 
-static const char clients[] = "id=1 addr=a\n"
-			      "id=2 name=netflock/z/job db=0\n"
+static const char clients[] = "$id=1 addr=a\n"
+			      "$id=2 name=netflock/z/job db=0\n"
 			      "id=13 name=job-lock\n"
 			      "id=4 name=job-lock-" HEX " db=0\n"
 			      "id=5 name=netflock/z/a/b db=0\n"
@@ -852,21 +898,20 @@ TEST(a_search_finds_locks_by_the_names_of_their_connections)
 	for (size_t i = 0; i <= COUNT(present); i++) {
 		set_up(i < COUNT(present) ? present[i] : NULL);
 		peers.delay_ms = 300;
-		ON(LOOK, .delay_ms = 1500);
-		ON("CLIENT LIST", .reply = clients);
+		ON(LOOK, .serve = look, .delay_ms = 1500);
+		ON("CLIENT LIST", clients);
 		open_operator();
 		assert_int_equal(list(NULL), RESULT_OK);
 		assert_string_equal(text_string(&visited),
 		    i < COUNT(present) ? "job a/b c-lock-d " : "");
-		assert_int_equal(fake_last(LOOK)->request.deadline,
-		    fake_last(LOOK)->at + IO_MS * DEADLINE_MS);
+		assert_int_equal(admin.session->request.deadline,
+		    server_last(LOOK)->at + IO_MS * DEADLINE_MS);
 	}
 	peers.answers[0] = HOLDER;
-	ON("CLIENT LIST",
-	    .reply = "id=1 name=stop-lock\nid=2 name=a-lock\nid=3");
+	ON("CLIENT LIST", "$id=1 name=stop-lock\nid=2 name=a-lock\nid=3");
 	assert_int_equal(list(NULL), RESULT_OK);
 	assert_string_equal(text_string(&visited), "stop ");
-	ON(LOOK "(stop", .result = RESULT_REFUSED);
+	ON(LOOK "(stop", DENIED);
 	assert_int_equal(list(NULL), RESULT_FAILED);
 	assert_string_equal(text_string(&visited), "");
 }
@@ -883,15 +928,15 @@ TEST(the_longest_name_and_token_fit_into_the_name_of_a_connection)
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_OK);
 	snprintf(id, sizeof(id), "netflock/%s", token);
-	snprintf(line, sizeof(line), "id=1 name=%s",
-	    fake.sessions[FIRST_SEAT].client_name);
-	ON("CLIENT LIST", .reply = line);
-	ON("CLIENT KILL", .reply = ":1");
+	snprintf(line, sizeof(line), "$id=1 name=%s",
+	    last("CLIENT SETNAME") + strlen("CLIENT SETNAME "));
+	ON("CLIENT LIST", line);
+	ON("CLIENT KILL", "1");
 	open_operator();
 	assert_int_equal(operator_reset(&admin, &r, &why), RESULT_OK);
 }
 
-#define KILL(id) "; CLIENT KILL ID " #id
+#define KILL(id) ", CLIENT KILL ID " #id
 
 TEST(a_reset_ends_only_the_connections_of_its_holder)
 {
@@ -920,8 +965,8 @@ TEST(a_reset_ends_only_the_connections_of_its_holder)
 	struct operator_removal r;
 
 	set_up(NULL);
-	ON("CLIENT LIST", .reply = clients);
-	ON("CLIENT KILL", .reply = ":1");
+	ON("CLIENT LIST", clients);
+	ON("CLIENT KILL", "1");
 	open_operator();
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		r = (struct operator_removal){
@@ -936,7 +981,7 @@ TEST(a_reset_ends_only_the_connections_of_its_holder)
 	    "75: no connection has the name of this lock's holder: end its "
 	    "program (redis-py 6 and later connects again without a name)");
 	r.id = "mute";
-	ON("CLIENT KILL", .result = RESULT_REFUSED, .times = 1);
+	ON("CLIENT KILL", DENIED, .once = true);
 	assert_int_equal(operator_reset(&admin, &r, &why), RESULT_FAILED);
 }
 
@@ -970,9 +1015,9 @@ TEST(a_netflock_is_told_of_a_reset_and_its_release_is_awaited)
 		open_operator();
 		assert_int_equal(operator_reset(&admin, &r, &why), RESULT_OK);
 		assert_commands(r.release ? "SUBSCRIBE " LOOK : LOOK);
-		assert_non_null(strstr(fake_last(LOOK)->text, rows[i].ping));
-		assert_non_null(strstr(fake_last(LOOK)->text,
-		    r.release ? "\"release\"" : "\"reset\""));
+		assert_non_null(strstr(last(LOOK), rows[i].ping));
+		assert_non_null(strstr(
+		    last(LOOK), r.release ? "\"release\"" : "\"reset\""));
 		assert_true(!r.now && r.count == (rows[i].peer != NULL));
 		assert_int_equal(elapsed_ms(), rows[i].ms);
 	}

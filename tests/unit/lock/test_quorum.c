@@ -6,34 +6,42 @@
 #include "lock/fixture.h"
 
 #define HEX "0123456789abcdef0123456789abcdef"
-#define ZEROS "0000000000000000000000000000000000000000"
+#define ZEROS "'0000000000000000000000000000000000000000'"
 #define TOO_YOUNG(count, time)                                               \
 	"69: " count " servers started too recently and may have forgotten " \
 	"a holder: a majority can vote in " time
 #define CLUSTER_NODE                                                   \
 	"78: 's3' is a node of a Redis Cluster and cannot vote: name " \
 	"independent servers, or the cluster in one URL (redis://HOST,HOST)"
+#define S2_CLOSED "'s2' closed the connection"
+#define S2_DENIED "'s2' refused: DENIED no"
+#define S2_SLOW "no reply from 's2' within 2s"
+#define S3_CLOSED "'s3' closed the connection"
+#define S3_DENIED "'s3' refused: DENIED no"
+#define S3_SLOW "no reply from 's3' within 2s"
+#define S5_CLOSED "'s5' closed the connection"
 #define FORGOTTEN \
 	"76: a majority of the servers no longer has it (deleted or expired)"
 
 /* A "%d" in a reply is the number of the server. */
-static const struct fake_rule voters[] = {
+static const struct rule voters[] = {
 	['y'] = { .reply = "[ok]" },
 	['s'] = { .reply = "[ok]", .delay_ms = 300 }, /* slow */
-	['a'] = { .reply = "[busy|:%d000|a|A]" },     /* two other holders */
-	['b'] = { .reply = "[busy|:%d000|ab|B]" },
-	['e'] = { .reply = "[busy|:-1|a|A]" },	/* the first, endless */
-	['1'] = { .reply = "[busy|:5|42|N]" },	/* a number that expires ... */
-	['2'] = { .reply = "[busy|:-1|42|N]" }, /* ... or not */
+	['a'] = { .reply = "[busy %d000 a A]" },      /* two other holders */
+	['b'] = { .reply = "[busy %d000 ab B]" },
+	['e'] = { .reply = "[busy -1 a A]" },	 /* the first, endless */
+	['1'] = { .reply = "[busy 5 '42' N]" },	 /* a number that expires ... */
+	['2'] = { .reply = "[busy -1 '42' N]" }, /* ... or not */
 	['l'] = { .reply = "[lost]" },
 	['g'] = { .reply = "[gone]" },
 	['x'] = { .reply = "[endless]" },
-	['n'] = { .reply = "[young|:%d000]" }, /* new */
-	['w'] = { .reply = "[wrongtype|:-1|set]" },
+	['n'] = { .reply = "[young %d000]" }, /* new */
+	['w'] = { .reply = "[wrongtype -1 set]" },
 	['c'] = { .reply = "[cluster]" },
-	['d'] = { .result = RESULT_BROKEN }, /* down */
-	['h'] = { .delay_ms = HANGS },
-	['r'] = { .result = RESULT_REFUSED, .why = "no", .status = 77 },
+	['d'] = { .closes = true },	/* down */
+	['h'] = { .reply = NULL },	/* hangs */
+	['r'] = { .reply = DENIED },	/* refuses, which ends the connection */
+	['f'] = { .reply = "-ERR no" }, /* fails */
 };
 
 /* One operation on servers that vote so. */
@@ -42,29 +50,29 @@ struct round {
 	enum result result;
 	int64_t ms;	      /* that it takes; -1: any time */
 	const char *commands; /* NULL: any */
-	const char *failure;
-	int tries; /* of an acquisition, if there are several */
+	const char *failure;  /* "..." at its end stands for any text */
+	int tries;	      /* of an acquisition, if there are several */
 };
 
 static void
 vote(const char *request, const char *votes)
 {
-	static char replies[COUNT(fake.rules)][32];
+	static char replies[COUNT(server.rules)][32];
 
 	for (int i = 0; votes[i] != '\0'; i++) {
-		struct fake_rule rule = voters[(int)votes[i]];
+		struct rule rule = voters[(int)votes[i]];
 		const char *digit;
 
-		rule.request = request;
-		rule.server = i + 1;
+		rule.to = request;
+		rule.port = i + 1;
 		if (rule.reply != NULL && strchr(rule.reply, '%') != NULL) {
 			digit = strchr(rule.reply, '%');
-			snprintf(replies[fake.rule_count], sizeof(*replies),
+			snprintf(replies[server.rule_count], sizeof(*replies),
 			    "%.*s%d%s", (int)(digit - rule.reply), rule.reply,
 			    i + 1, digit + 2);
-			rule.reply = replies[fake.rule_count];
+			rule.reply = replies[server.rule_count];
 		}
-		fake_on(&rule);
+		RULES(rule);
 	}
 }
 
@@ -72,7 +80,7 @@ static void
 set_up(const char *request, const char *votes)
 {
 	fresh(&lock_quorum, (int)strlen(votes));
-	ON("key_", .reply = "[ok]");
+	ON("key_", "[ok]");
 	vote(request, votes);
 }
 
@@ -83,7 +91,7 @@ attempt(const char *votes, enum result result)
 	set_up("key_acquire", votes);
 	open_lock();
 	assert_run(LOCK_TRY, result);
-	(void)fake_commands();
+	(void)commands();
 	/* The times of a waiter count from here. */
 	if (result == RESULT_BUSY)
 		clock_now = AT(0);
@@ -94,26 +102,42 @@ count_attempts(void)
 {
 	int count = 0;
 
-	for (int i = 0; i < fake.request_count; i++)
-		count += fake.requests[i].session == &fake.sessions[0] &&
-			 fake_begins(fake.requests[i].text, "key_acquire");
+	for (size_t i = 0; i < server.log_count; i++)
+		count += server.log[i].port == 1 &&
+			 begins(server.log[i].line.data, "key_acquire");
 	return count;
+}
+
+/* The latest connection to PORT that has carried a script. */
+static struct link *
+link_to(int port)
+{
+	size_t i = server.log_count - 1;
+
+	while (server.log[i].port != port ||
+	       !begins(server.log[i].line.data, "key_"))
+		assert_true(i-- > 0);
+	return server.log[i].link;
 }
 
 static void
 check(const struct round *r, enum lock_operation operation)
 {
 	enum result result = run(operation);
-	const char *commands = fake_commands();
+	const char *names = commands();
 	const char *failure = failure_text(&out.failure);
+	const char *expected = r->failure != NULL ? r->failure : "0: ";
+	const char *rest = strstr(expected, "...");
+	size_t len =
+	    rest != NULL ? (size_t)(rest - expected) : strlen(expected) + 1;
 
 	if (result != r->result || (r->ms != -1 && elapsed_ms() != r->ms) ||
-	    (r->commands != NULL && strcmp(commands, r->commands) != 0) ||
-	    strcmp(failure, r->failure != NULL ? r->failure : "0: ") != 0 ||
+	    (r->commands != NULL && strcmp(names, r->commands) != 0) ||
+	    strncmp(failure, expected, len) != 0 ||
 	    count_attempts() != (r->tries > 0 ? r->tries : 1))
 		fail_msg("%s: result %d after %d ms and %d tries, '%s', '%s'\n",
 		    r->votes, result, (int)elapsed_ms(), count_attempts(),
-		    commands, failure);
+		    names, failure);
 }
 
 /* ------------------------------------------------------------------ */
@@ -129,7 +153,7 @@ static const struct round attempts[] = {
 	    .result = RESULT_RETRY,
 	    .commands = "key_acquire:123 key_release:12 goodbye:3",
 	    .failure =
-		"69: 2 of 3 servers do not answer: s2 is down; s3 is slow" },
+		"69: 2 of 3 servers do not answer: " S2_CLOSED "; " S3_SLOW },
 	{ .votes = "ysh", .ms = 300 + 600 + 50 },
 	{ .votes = "yya", .commands = "key_acquire:1233" },
 	{ .votes = "yyn", .commands = "key_acquire:1233" },
@@ -152,17 +176,18 @@ static const struct round attempts[] = {
 	    .result = RESULT_BUSY,
 	    .tries = 12,
 	    .failure = "69: no majority: another client has the key on 1, and "
-		       "1 of 3 servers does not answer: s3 is down" },
+		       "1 of 3 servers does not answer: " S3_CLOSED },
 	{ .votes = "yah",
 	    .result = RESULT_BUSY,
 	    .tries = 12,
 	    .ms = IO_MS,
 	    .failure = "69: no majority: another client has the key on 1, and "
-		       "1 of 3 servers does not answer: s3 is slow" },
+		       "1 of 3 servers does not answer: no reply from 's3' "
+		       "within ..." },
 	{ .votes = "nad",
 	    .result = RESULT_BUSY,
 	    .failure = "69: no majority: another client has the key on 1, and "
-		       "1 of 3 servers does not answer: s3 is down" },
+		       "1 of 3 servers does not answer: " S3_CLOSED },
 	{ .votes = "nnn",
 	    .result = RESULT_BUSY,
 	    .ms = -1,
@@ -190,18 +215,25 @@ static const struct round attempts[] = {
 	{ .votes = "ddh",
 	    .result = RESULT_RETRY,
 	    .ms = 50,
-	    .failure = "69: 3 of 3 servers do not answer: s1 is down; s2 is "
-		       "down; no reply from 's3'" },
-	{ .votes = "yrd",
+	    .failure = "69: 3 of 3 servers do not answer: " S1_CLOSED
+		       "; " S2_CLOSED "; no reply from 's3'" },
+	{ .votes = "yfd",
 	    .result = RESULT_RETRY,
 	    .commands = "key_acquire:123 key_release:123",
-	    .failure = "69: 2 of 3 servers do not answer: no; s3 is down" },
+	    .failure = "69: 2 of 3 servers do not answer: 's2' says: ERR "
+		       "no; " S3_CLOSED },
+	{ .votes = "yrd",
+	    .result = RESULT_RETRY,
+	    .commands = "key_acquire:123 key_release:13",
+	    .failure =
+		"69: 2 of 3 servers do not answer: " S2_DENIED "; " S3_CLOSED },
 	{ .votes = "rrd",
 	    .result = RESULT_FAILED,
-	    .failure = "77: 2 of 3 servers refuse: no; no" },
+	    .failure = "77: 2 of 3 servers refuse: " S1_DENIED "; " S2_DENIED },
 	{ .votes = "yrw",
 	    .result = RESULT_FAILED,
-	    .failure = "78: 2 of 3 servers refuse: no; 's3' has a set there, "
+	    .failure = "78: 2 of 3 servers refuse: " S2_DENIED
+		       "; 's3' has a set there, "
 		       "not a lock of this protocol (choose another name)" },
 	{ .votes = "yyc",
 	    .result = RESULT_FAILED,
@@ -240,31 +272,36 @@ TEST(a_majority_decides_an_attempt_and_a_failed_one_is_undone)
 TEST(a_vote_needs_an_uptime_above_the_ttl_and_each_attempt_has_a_new_token)
 {
 	attempt("aaa", RESULT_BUSY);
-	assert_true(
-	    fake.sessions[2].settings.no_redirects && lock->fence == -1);
-	assert_string_equal(fake_number_tokens(fake_last("key")->text),
-	    "key_acquire(job) #1 32500 1 34");
+	assert_int_equal(lock->fence, -1);
+	assert_string_equal(
+	    number_tokens(last("key")), "key_acquire(job) #1 32500 1 34");
 	lock->want.terms.ttl += 463 * DEADLINE_MS;
 	vote("key_acquire", "yyn");
 	assert_run(LOCK_TRY, RESULT_OK);
-	assert_sent("key_acquire(job) #2 33001 1 35; key_acquire(job) #2 33001 "
-		    "1 35; key_acquire(job) #2 33001 1 35; key_acquire(job) #2 "
+	assert_sent("key_acquire(job) #2 33001 1 35, key_acquire(job) #2 33001 "
+		    "1 35, key_acquire(job) #2 33001 1 35, key_acquire(job) #2 "
 		    "33001 1 ''");
-	assert_int_equal(fake_last("key")->request.deadline, AT(IO_MS));
-	assert_false(fake_last("key")->request.acquires);
+
+	/* The uptime takes the place of a yield after a restart. */
+	set_up("key_acquire", "yyy");
+	ON("key_acquire", "-NOSCRIPT", .port = 1);
+	ON("EVAL key_acquire", "[ok]");
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_OK);
+	assert_int_equal(elapsed_ms(), 0);
 
 	set_up("key_acquire", "yab");
 	want.token = "web1";
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_BUSY);
-	assert_string_equal(fake_last("key_acquire")->text,
-	    "key_acquire(job) web1 32500 '' 34");
+	assert_string_equal(
+	    last("key_acquire"), "key_acquire(job) web1 32500 '' 34");
 }
 
 TEST(a_split_vote_is_retried_after_a_pause_while_there_is_time)
 {
 	set_up("key_acquire", "yab");
-	ON("key_acquire", .server = 3, .reply = "[busy|:5|b]", .delay_ms = 1);
+	ON("key_acquire", "[busy 5 b]", .port = 3, .delay_ms = 1);
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_BUSY);
 	assert_int_in_range(elapsed_ms(), 12 + 1, 12 + 127 + 4 * 64);
@@ -273,8 +310,9 @@ TEST(a_split_vote_is_retried_after_a_pause_while_there_is_time)
 
 	/* Only the first try waits long for a silent server. */
 	set_up("key_acquire", "yab");
-	ON("key_acquire", .server = 3, .delay_ms = HANGS, .times = 2);
-	ON("key_acquire", .server = 3, .reply = "[ok]");
+	ON("key_acquire", "[ok]", .port = 3);
+	for (int i = 0; i < 2; i++)
+		ON("key_acquire", .port = 3, .once = true);
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_OK);
 	assert_int_in_range(elapsed_ms(), 50 + 7, 50 + 7 + 1 + 2);
@@ -299,10 +337,11 @@ TEST(the_requests_after_an_attempt_are_awaited_briefly)
 
 	for (size_t i = 0; i < COUNT(rounds); i++) {
 		set_up("key_acquire", rounds[i].votes);
-		fake.rules[fake.rule_count - 1].delay_ms = 10;
-		fake.rules[fake.rule_count - 1].times = 1;
-		ON("key_", .server = 3, .delay_ms = HANGS);
-		ON("key_release", .delay_ms = HANGS);
+		const char *third = server.rules[server.rule_count - 1].reply;
+
+		ON("key_", .port = 3);
+		ON("key_", third, .port = 3, .delay_ms = 10, .once = true);
+		ON("key_release");
 		open_lock();
 		check(&rounds[i], LOCK_TRY);
 	}
@@ -327,25 +366,27 @@ TEST(one_server_has_one_vote_and_a_cluster_node_has_none)
 		const char *first, *third;
 		bool same;
 	} ids[] = {
-		{ .first = "[ok|||" HEX "01234567]",
-		    .third = "[young|||" HEX "01234567]",
+		{ .first = "[ok '' '' " HEX "01234567]",
+		    .third = "[young '' '' " HEX "01234567]",
 		    .same = true },
-		{ .first = "[ok|||" HEX "01234567]",
-		    .third = "[ok|||" HEX "01234568]" },
-		{ .first = "[ok|||" HEX "01234567]",
-		    .third = "[busy||a|" HEX "01234567]" },
-		{ .first = "[busy||a|" HEX "01234567]",
-		    .third = "[ok|||" HEX "01234567]" },
-		{ .first = "[ok|||" HEX "]", .third = "[ok|||" HEX "]" },
-		{ .first = "[ok|||" ZEROS "]", .third = "[ok|||" ZEROS "]" },
+		{ .first = "[ok '' '' " HEX "01234567]",
+		    .third = "[ok '' '' " HEX "01234568]" },
+		{ .first = "[ok '' '' " HEX "01234567]",
+		    .third = "[busy '' a " HEX "01234567]" },
+		{ .first = "[busy '' a " HEX "01234567]",
+		    .third = "[ok '' '' " HEX "01234567]" },
+		{ .first = "[ok '' '' " HEX "]",
+		    .third = "[ok '' '' " HEX "]" },
+		{ .first = "[ok '' '' " ZEROS "]",
+		    .third = "[ok '' '' " ZEROS "]" },
 	};
-	static const char *const errors[] = { "MOVED 1 a:1", "ASK 1 a:1",
-		"CLUSTERDOWN x", "ERR not allowed in cluster mode" };
+	static const char *const errors[] = { "-MOVED 1 127.0.0.1:1", ASK_S1,
+		"-CLUSTERDOWN x", "-ERR not allowed in cluster mode" };
 
 	for (size_t i = 0; i < COUNT(ids); i++) {
 		set_up("key_acquire", "yyy");
-		ON("key_acquire", .server = 1, .reply = ids[i].first);
-		ON("key_acquire", .server = 3, .reply = ids[i].third);
+		ON("key_acquire", ids[i].first, .port = 1);
+		ON("key_acquire", ids[i].third, .port = 3);
 		open_lock();
 		assert_run(LOCK_TRY, ids[i].same ? RESULT_FAILED : RESULT_OK);
 		assert_failure(&out.failure,
@@ -354,8 +395,7 @@ TEST(one_server_has_one_vote_and_a_cluster_node_has_none)
 				: "0: ");
 	}
 	for (size_t i = 0; i < COUNT(errors); i++) {
-		ON("key_acquire", .server = 3, .result = RESULT_RETRY,
-		    .why = errors[i], .times = 1);
+		ON("key_acquire", errors[i], .port = 3, .once = true);
 		assert_run(LOCK_TRY, RESULT_FAILED);
 		assert_failure(&out.failure, CLUSTER_NODE);
 		assert_run(LOCK_TRY, RESULT_OK);
@@ -368,7 +408,7 @@ TEST(a_signal_ends_an_attempt_unless_the_votes_have_arrived)
 		set_up("key_acquire", hangs ? "yhh" : "yyy");
 		open_lock();
 		lock->interrupt_fd = INTERRUPT_FD;
-		fake.interrupt_at = AT(0);
+		server.interrupt_at = AT(0);
 		assert_run(LOCK_TRY, hangs ? RESULT_INTERRUPTED : RESULT_OK);
 		assert_int_equal(elapsed_ms(), 0);
 	}
@@ -379,17 +419,18 @@ TEST(a_signal_ends_an_attempt_unless_the_votes_have_arrived)
 
 TEST(the_servers_are_reached_if_a_majority_of_them_is)
 {
-	set_up("key_", "ydd");
+	set_up("key_", "yyy");
+	RULES({ .to = CONNECT, .port = 1 }, { .to = CONNECT, .error = EPERM });
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_RETRY);
 	assert_true(!out.connected && !out.reached && out.subscribed);
-	vote("key_", "yyd");
+	ON(CONNECT, .port = 2);
 	assert_run(LOCK_TRY, RESULT_OK);
 	assert_true(out.connected && out.reached);
 
 	attempt("yyh", RESULT_OK);
 	lock_abandon(lock);
-	assert_false(fake.sessions[0].open || fake.sessions[2].open);
+	assert_int_equal(server_connections(ANY_SERVER), 0);
 	assert_run(LOCK_RELEASE, RESULT_OK);
 	assert_commands("key_release:123");
 }
@@ -417,13 +458,13 @@ TEST(a_renewal_needs_a_majority_which_alone_restores_a_key)
 		{ .votes = "ygd",
 		    .result = RESULT_RETRY,
 		    .commands = "key_renew:123",
-		    .failure = "69: 1 of 3 servers does not answer: s3 is "
-			       "down; 1 forgot the lock" },
+		    .failure = "69: 1 of 3 servers does not answer: " S3_CLOSED
+			       "; 1 forgot the lock" },
 		{ .votes = "yhh",
 		    .result = RESULT_RETRY,
 		    .ms = IO_MS,
-		    .failure = "69: 2 of 3 servers do not answer: s2 is slow; "
-			       "s3 is slow" },
+		    .failure = "69: 2 of 3 servers do not answer: " S2_SLOW
+			       "; " S3_SLOW },
 	};
 
 	for (size_t i = 0; i < COUNT(rounds); i++) {
@@ -481,7 +522,7 @@ TEST(a_chosen_token_is_released_only_while_the_lock_is_held)
 	assert_run(LOCK_RELEASE, RESULT_OK);
 	assert_run(LOCK_TRY, RESULT_OK);
 	assert_run(LOCK_RENEW, RESULT_LOST);
-	(void)fake_commands();
+	(void)commands();
 	assert_run(LOCK_RELEASE, RESULT_LOST);
 	assert_commands("");
 	assert_run(LOCK_TRY, RESULT_OK);
@@ -516,9 +557,8 @@ TEST(a_server_that_has_not_granted_the_lock_is_asked_for_one_timeout)
 	assert_run(LOCK_RENEW, RESULT_OK);
 	vote("key_acquire", "yyy");
 	assert_run(LOCK_RENEW, RESULT_OK);
-	assert_string_equal(
-	    fake_last("key")->text, "key_acquire(job) web1 32500 1 ''");
-	(void)fake_commands();
+	assert_string_equal(last("key"), "key_acquire(job) web1 32500 1 ''");
+	(void)commands();
 	assert_run(LOCK_RENEW, RESULT_OK);
 	assert_commands("key_renew:123");
 }
@@ -551,7 +591,7 @@ warning_at(int64_t ms)
 
 TEST(a_holder_warns_once_of_a_server_that_is_not_just_restarting)
 {
-	static const char down[] = "1 of 3 servers does not answer: s3 is down";
+	static const char down[] = "1 of 3 servers does not answer: " S3_CLOSED;
 	static const struct {
 		int64_t ttl_ms, quiet_ms;
 	} rows[] = { { .ttl_ms = 9000, .quiet_ms = 3000 },
@@ -575,20 +615,20 @@ TEST(a_holder_warns_once_of_a_server_that_is_not_just_restarting)
 	assert_string_equal(warning_at(0), "");
 	assert_int_equal(next_event(500), 500);
 	assert_string_equal(
-	    warning_at(500), "1 of 3 servers does not answer: no");
+	    warning_at(500), "1 of 3 servers does not answer: " S3_DENIED);
 }
 
 TEST(a_holder_probes_a_restarted_server_and_then_renews_at_once)
 {
 	attempt("yyy", RESULT_OK);
 	assert_run(LOCK_LISTEN, RESULT_OK);
-	fake.sessions[2].ends_at = AT(500);
+	servers_close(link_to(3), 500);
 	assert_int_equal(next_event(9000), 500);
 	assert_run(LOCK_LISTEN, RESULT_OK);
 	assert_int_equal(next_event(9000), 600);
 	assert_commands("");
-	ON("key_renew", .server = 3, .result = RESULT_BROKEN, .times = 1);
-	ON("key_renew", .server = 3, .reply = "[gone]");
+	ON("key_renew", "[gone]", .port = 3);
+	ON("key_renew", .port = 3, .closes = true, .once = true);
 	for (int i = 0; i < 3; i++) {
 		assert_run(LOCK_LISTEN, RESULT_OK);
 		assert_int_equal(next_event(9000), i == 0 ? 600 : 700);
@@ -602,7 +642,7 @@ TEST(a_holder_probes_a_restarted_server_and_then_renews_at_once)
 
 	/* After its release it watches nothing. */
 	assert_run(LOCK_RELEASE, RESULT_OK);
-	fake.sessions[2].ends_at = AT(9100);
+	servers_close(link_to(3), 100);
 	assert_int_equal(next_event(9900), 9900);
 }
 
@@ -636,9 +676,11 @@ TEST(a_missing_server_is_probed_less_often_as_time_passes)
 		    .since_ms = 0,
 		    .probe_ms = 100 },
 	};
-	struct quorum_node n = { .client.session = &fake.sessions[0] };
+	fresh(&lock_quorum, 1);
+	struct session *s = session_new(&settings);
+	struct quorum_node n = { .client.session = s };
 
-	attempt("yyy", RESULT_OK);
+	servers_connect(s);
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		n.repair = rows[i].before;
 		assert_int_equal(quorum_repair_step(&n), QUORUM_NEEDS_NOTHING);
@@ -656,10 +698,30 @@ TEST(a_missing_server_is_probed_less_often_as_time_passes)
 	assert_false(quorum_repair_is_overdue(&n, 0));
 	n = (struct quorum_node){ .had_key = true };
 	assert_false(quorum_repair_is_overdue(&n, 0));
+	session_free(s);
 }
 
 /* ------------------------------------------------------------------ */
 /* Waiting */
+
+/* Whether the latest connection for notifications is still open. */
+static bool
+is_subscribed(void)
+{
+	return server_last("CLIENT ID")->link->fd != -1;
+}
+
+/* Handle the replies that have arrived, and those to what that sends. */
+static void
+hear(void)
+{
+	size_t before;
+
+	do {
+		before = server.log_count;
+		assert_run(LOCK_HEAR, RESULT_WAITING);
+	} while (server.log_count > before);
+}
 
 /* A waiter that the second server notifies; the clock chooses that one. */
 static void
@@ -668,11 +730,11 @@ wait_with_notifications(void)
 	attempt("aaa", RESULT_BUSY);
 	vote("key_inspect", "eee");
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
-	assert_commands("CLIENT:2 key_inspect:123");
+	assert_commands("key_inspect:123");
 	assert_int_in_range(out.ask_again, AT(75), AT(125));
 	assert_int_equal(next_event(50), 0);
-	assert_run(LOCK_HEAR, RESULT_WAITING);
-	assert_commands("SUBSCRIBE:2 CLIENT:2");
+	hear();
+	assert_commands("CLIENT:2 SUBSCRIBE:2 CLIENT:2");
 	assert_int_equal(out.ask_again, 0);
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_commands("key_inspect:123");
@@ -706,11 +768,11 @@ TEST(a_waiter_inspects_until_no_majority_names_a_holder)
 		wait_with_notifications();
 		vote("key_inspect", rounds[i].votes);
 		vote("key_acquire", "yyy");
-		assert_string_equal(fake_number_tokens(lock->token), "#1");
+		assert_string_equal(number_tokens(lock->token), "#1");
 		check(&rounds[i], LOCK_QUEUE);
-		assert_string_equal(fake_number_tokens(lock->token),
+		assert_string_equal(number_tokens(lock->token),
 		    rounds[i].tries == 2 ? "#2" : "#1");
-		assert_int_equal(fake.sessions[3].freed, i > 0);
+		assert_int_equal(is_subscribed(), i == 0);
 		if (i == 1)
 			assert_int_equal(out.ask_again, AT(6));
 	}
@@ -721,29 +783,29 @@ TEST(a_waiter_is_woken_by_a_notification_or_the_end_of_a_connection)
 	wait_with_notifications();
 	assert_run(LOCK_HEAR, RESULT_WAITING);
 	assert_int_in_range(out.ask_again, AT(375), AT(625));
-	fake_publish("__redis__:invalidate", "job", 3000);
+	server_publish("__redis__:invalidate", "job", 3000);
 	assert_int_equal(next_event(9000), 3000);
 	assert_run(LOCK_HEAR, RESULT_WAITING);
 	assert_int_equal(out.ask_again, 0);
 	lock_abandon(lock);
-	assert_true(fake.sessions[3].freed);
+	assert_false(is_subscribed());
 
-	/* The second server has the sessions 1 and 3. */
-	for (int i = 1; i <= 3; i += 2) {
+	for (int requests = 0; requests < 2; requests++) {
 		wait_with_notifications();
-		fake.sessions[i].ends_at = AT(30);
+		servers_close(
+		    requests ? link_to(2) : server_last("SUBSCRIBE")->link, 30);
 		assert_int_equal(next_event(9000), 30);
 		assert_run(LOCK_HEAR, RESULT_WAITING);
-		assert_true(fake.sessions[3].freed);
+		assert_false(is_subscribed());
 		assert_int_equal(out.ask_again, AT(130));
 	}
 
 	/* With this holder it first yields to those who poll. */
 	wait_with_notifications();
-	ON("key_inspect", .reply = "[busy|:200|d]");
+	ON("key_inspect", "[busy 200 d]");
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_int_equal(out.ask_again, AT(201));
-	fake_publish("__redis__:invalidate", "job", 0);
+	server_publish("__redis__:invalidate", "job", 0);
 	assert_run(LOCK_HEAR, RESULT_WAITING);
 	assert_int_equal(out.ask_again, AT(100));
 }
@@ -755,16 +817,16 @@ TEST(notifications_come_from_a_server_that_knows_the_holder)
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_int_equal(out.ask_again, AT(0));
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
-	assert_commands("key_inspect:123 CLIENT:3 key_inspect:123");
-	assert_true(fake.sessions[3].freed);
+	assert_commands("key_inspect:123123");
+	assert_int_equal(server_connections(2), 1);
 
 	/* A request waits for CLIENT TRACKING on its connection. */
-	ON("CLIENT TRACKING", .reply = "OK", .delay_ms = 3);
+	ON("CLIENT TRACKING", "+OK", .delay_ms = 3);
 	vote("key_inspect", "aaa");
-	assert_run(LOCK_HEAR, RESULT_WAITING);
+	hear();
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
-	assert_commands("SUBSCRIBE:3 CLIENT:3 key_inspect:123");
-	assert_int_equal(fake_last("key_inspect")->at, AT(3));
+	assert_commands("CLIENT:3 SUBSCRIBE:3 CLIENT:3 key_inspect:123");
+	assert_int_equal(server_last("key_inspect")->at, AT(3));
 }
 
 TEST(a_refusal_of_notifications_counts_for_all_servers)
@@ -778,15 +840,15 @@ TEST(a_refusal_of_notifications_counts_for_all_servers)
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		attempt("aaa", RESULT_BUSY);
 		vote("key_inspect", "eee");
-		ON("CLIENT TRACKING", .reply = rows[i].reply);
+		ON("CLIENT TRACKING", rows[i].reply);
 		lock->want.poll_ms = 4000;
 		for (int n = 1; n <= 5; n++) {
 			assert_run(LOCK_QUEUE, RESULT_WAITING);
-			assert_run(LOCK_HEAR, RESULT_WAITING);
+			hear();
 			assert_int_equal(
 			    out.ask_again == AT(100), n < rows[i].attempts);
 		}
-		assert_int_equal(fake.session_count, 3 + rows[i].attempts);
+		assert_int_equal(server.link_count, 3 + rows[i].attempts);
 	}
 }
 
@@ -798,7 +860,7 @@ TEST(a_waiter_for_young_servers_asks_for_their_votes_when_they_count)
 	lock->want.poll_ms = 60000;
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_int_equal(out.ask_again, AT(2001));
-	(void)fake_commands();
+	(void)commands();
 	clock_now = AT(0);
 	lock->want.poll_ms = -1;
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
@@ -841,13 +903,13 @@ TEST(status_shows_the_lease_of_a_majority_and_what_each_server_has)
 		    "s3 problem=no answer" },
 		{ .votes = "aaggd",
 		    .text = HOLDER("lease=2000 ", "partial ") S1 S2
-		    "s3; s4; s5 problem=s5 is down" },
+		    "s3; s4; s5 problem=" S5_CLOSED },
 		{ .votes = "12g",
 		    .text = "holder id=N lease=5 limit=1 program data "
 			    "unproven; s1 lease=5" DATA "; s2" DATA "; s3" },
 		{ .votes = "gdd",
-		    .text = "69: 2 of 3 servers do not answer: s2 is down; s3 "
-			    "is down" },
+		    .text = "69: 2 of 3 servers do not answer: " S2_CLOSED
+			    "; " S3_CLOSED },
 		{ .votes = "ggc", .text = CLUSTER_NODE },
 	};
 
@@ -858,15 +920,13 @@ TEST(status_shows_the_lease_of_a_majority_and_what_each_server_has)
 		assert_int_equal(
 		    elapsed_ms(), rows[i].votes[2] == 'h' ? 250 : 0);
 	}
-	assert_string_equal(
-	    fake_last("key")->text, "key_inspect(job) '' 0 '' 0");
-	assert_int_equal(fake.sessions[3].cap, OPERATOR_REPLY_CAP);
+	assert_string_equal(last("key"), "key_inspect(job) '' 0 '' 0");
 	vote("key_inspect", "wwg");
-	assert_true(fake_begins(inspect(), "job is a set; s1 problem="));
+	assert_true(begins(inspect(), "job is a set; s1 problem="));
 	vote("key_inspect", "wgg");
-	assert_true(fake_begins(inspect(), "s1 problem='s1' has a set there"));
+	assert_true(begins(inspect(), "s1 problem='s1' has a set there"));
 	vote("key_inspect", "hhh");
-	fake.interrupt_at = AT(5);
+	server.interrupt_at = AT(5);
 	assert_string_equal(inspect(), "interrupted");
 }
 
@@ -896,7 +956,7 @@ TEST(a_reset_counts_on_any_server_and_an_extension_only_on_a_majority)
 		assert_int_equal(e.ours, rows[i].extended);
 		assert_commands("key_release:123 key_renew:123");
 	}
-	assert_string_equal(fake_last("key")->text, "key_renew(job) a 1 1 ''");
+	assert_string_equal(last("key"), "key_renew(job) a 1 1 ''");
 	vote("key_", "ggx");
 	assert_int_equal(operator_extend(&admin, &e, &why), RESULT_FAILED);
 	assert_int_equal(why.status, STATUS_USAGE);
@@ -916,12 +976,12 @@ static void
 set_up_search(const char *votes)
 {
 	set_up("key_inspect(*", votes);
-	ON("key_inspect(a", .reply = "[busy|:5|" HEX "]");
-	ON("key_inspect(s", .reply = "[busy|:5|" HEX "]");
-	ON("SCAN 0", .reply = "[5|[a]]", .delay_ms = 1500);
-	ON("SCAN 5", .server = 1, .reply = "[0|[a1]]", .delay_ms = 1500);
-	ON("SCAN 5", .server = 2, .reply = "[0|[a2]]");
-	ON("SCAN 5", .server = 3, .reply = "[0|[a3]]");
+	ON("key_inspect(a", "[busy 5 " HEX "]");
+	ON("key_inspect(s", "[busy 5 " HEX "]");
+	ON("SCAN 0", "['5' [a]]", .delay_ms = 1500);
+	ON("SCAN 5", "['0' [a1]]", .port = 1, .delay_ms = 1500);
+	ON("SCAN 5", "['0' [a2]]", .port = 2);
+	ON("SCAN 5", "['0' [a3]]", .port = 3);
 	open_operator();
 }
 
@@ -941,24 +1001,36 @@ TEST(a_search_joins_the_keys_of_all_servers_that_answer)
 		assert_int_equal(list("*"), RESULT_OK);
 		assert_string_equal(text_string(&visited), rows[i].found);
 	}
-	ON("SCAN", .server = 1, .result = RESULT_REFUSED, .status = 77);
+	ON("SCAN", DENIED, .port = 1);
 	assert_int_equal(list("*"), RESULT_OK);
-	ON("SCAN", .server = 3, .result = RESULT_REFUSED, .status = 77);
+	ON("SCAN", DENIED, .port = 3);
 	assert_int_equal(list("*"), RESULT_FAILED);
 	assert_failure(
-	    &why, "77: 2 of 3 servers refuse: s1 is down; s3 is down");
+	    &why, "77: 2 of 3 servers refuse: " S1_DENIED "; " S3_DENIED);
 	assert_int_equal(list(NULL), RESULT_FAILED);
 	assert_failure(&why, "64: with several servers any key may be a lock: "
 			     "give names or --match");
 }
 
+TEST(a_page_may_be_longer_than_other_replies)
+{
+	struct text page = { 0 };
+
+	set_up_search("ggg");
+	text_format(&page, "['0' [a x%0*d]]", (int)SESSION_CAP, 0);
+	ON("SCAN", page.data);
+	assert_int_equal(list("*"), RESULT_OK);
+	assert_true(begins(text_string(&visited), "a "));
+	text_free(&page);
+}
+
 TEST(a_search_ends_when_it_is_told_to_or_cannot_read_a_lock)
 {
 	set_up_search("ggg");
-	ON("SCAN 0", .reply = "[5|[stop]]");
+	ON("SCAN 0", "['5' [stop]]");
 	assert_int_equal(list("*"), RESULT_OK);
 	assert_commands("key_inspect:123 SCAN:1 key_inspect:123");
-	ON("key_inspect(stop", .result = RESULT_REFUSED);
+	ON("key_inspect(stop", DENIED);
 	assert_int_equal(list("*"), RESULT_FAILED);
 	assert_commands("key_inspect:123 SCAN:1 key_inspect:123");
 
@@ -967,7 +1039,7 @@ TEST(a_search_ends_when_it_is_told_to_or_cannot_read_a_lock)
 	assert_failure(&why, CLUSTER_NODE);
 	for (int hangs = 0; hangs < 2; hangs++) {
 		set_up_search(hangs ? "hhh" : "ggg");
-		fake.interrupt_at = AT(5);
+		server.interrupt_at = AT(5);
 		assert_int_equal(list("*"), RESULT_INTERRUPTED);
 		assert_commands(
 		    hangs ? "key_inspect:123" : "key_inspect:123 SCAN:1");

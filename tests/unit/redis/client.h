@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * A session with the servers of network.h, and what its requests must come to.
+ * A session with the servers of server.h, and what its requests must come to.
  * List each test with CLIENT_TEST(), which also checks that nothing stays open.
  */
 #ifndef CLIENT_H
 #define CLIENT_H
 
-#include "network.h"
+#include "cmocka/server.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -73,7 +73,7 @@ client_open(const char *url, const struct session_settings *settings)
 	struct session_settings own = { 0 };
 
 	client_close();
-	network_reset();
+	server_reset();
 	if (settings != NULL)
 		own = *settings;
 	assert_int_equal(
@@ -131,7 +131,7 @@ client_check(struct session *s, const struct step *step, int number)
 	struct step seen = { 0 };
 	struct reply *reply;
 
-	network_add(step->rules);
+	server_add(step->rules);
 	seen.result = session_call(s, &q, &reply, &f);
 	seen.status = f.status != 0 ? f.status : -1;
 	seen.failure = f.status != -1 ? f.text : NULL;
@@ -143,7 +143,7 @@ client_check(struct session *s, const struct step *step, int number)
 		      : (int)((clock_now - began) / DEADLINE_MS);
 	seen.closed = !session_is_open(s);
 	seen.server = step->server != NULL ? session_endpoint(s) : NULL;
-	seen.requests = network_requests(step->at != 0 ? step->at : ANY_SERVER);
+	seen.requests = server_requests(step->at != 0 ? step->at : ANY_SERVER);
 	if (step->requests == NULL)
 		seen.requests = NULL;
 	client_describe(&actual, &seen, number);
@@ -180,7 +180,7 @@ static inline int
 client_set_up(void **state)
 {
 	(void)state;
-	network_reset();
+	server_reset();
 	client.descriptors = client_count_descriptors();
 	return 0;
 }
@@ -190,7 +190,7 @@ client_tear_down(void **state)
 {
 	(void)state;
 	client_close();
-	network_reset();
+	server_reset();
 	return client_count_descriptors() == client.descriptors ? 0 : -1;
 }
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=connection sanitized limit=60 */
 /*
- * Against a private server and tests/lib/tools/fakeredis.py, both started here;
- * to be run from the top of the tree.  Names are resolved by a getaddrinfo()
- * of our own, so that they can have any addresses, or none for ever.
+ * Sessions on real sockets, most of them to a private server; to be run from
+ * the top of the tree.  Names are resolved by a getaddrinfo() of our own, so
+ * that they can have any addresses, or none for ever.
  */
 #include "redis/session/session.h"
 
@@ -14,33 +14,26 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <pthread.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
-#include "base/time/deadline.h"
 #include "base/error/failure.h"
 #include "base/error/status.h"
+#include "base/time/deadline.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
-#define COUNT(a) (sizeof(a) / sizeof(*(a)))
-
 static char dir[64];
-static pid_t server, fake;
+static pid_t server;
 static struct failure why;
 
 static const struct script mark = { "mark",
@@ -183,34 +176,6 @@ start(const char *const *argv, int *out)
 	return pid;
 }
 
-/* Start a fake server and wait for its endpoint: a path, or a port. */
-static pid_t
-start_fake(
-    const char *where, const char *const *rules, size_t count, char *endpoint)
-{
-	const char *argv[64] = { "python3", "tests/lib/tools/fakeredis.py", where,
-		"--log", in_dir("log") };
-	size_t len = 0;
-	ssize_t n;
-	int out;
-	pid_t pid;
-
-	if (access("/usr/bin/python3", X_OK) == 0)
-		argv[0] = "/usr/bin/python3";
-	for (size_t i = 0; i < count; i++)
-		argv[5 + i] = rules[i];
-	pid = start(argv, &out);
-	while ((n = read(out, endpoint + len, 100 - len)) > 0) {
-		len += (size_t)n;
-		if (endpoint[len - 1] == '\n')
-			break;
-	}
-	(void)close(out);
-	assert_true(len > 0);
-	endpoint[len - 1] = '\0';
-	return pid;
-}
-
 static void
 stop_process(pid_t pid)
 {
@@ -247,49 +212,10 @@ start_server(void)
 	assert_true(can_connect(in_dir("s")));
 }
 
-/* Words that no server knows, for what no server should say. */
-static const char *const rules[] = {
-	"drip => drip 20 ; reply "
-	"+a-line-that-takes-a-whole-second-and-more-to-come",
-	"line => repeat +xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx\\c",
-	"flood => reply $2147483647 ; repeat xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx",
-	"array => reply *1000000000 ; lose",
-	"nested => reply *2\\r\\n*1000000000 ; lose",
-	"deep => reply *1\\r\\n*1\\r\\n*1\\r\\n*1\\r\\n*1\\r\\n*1\\r\\n*1\\r\\n"
-	"*1\\r\\n*1\\r\\n*1\\r\\n*1\\r\\n*1\\r\\n*1\\r\\n:1",
-	"http => reply HTTP/1.1 400 Bad Request\\r\\nServer: x\\r\\n\\r\\n",
-	"tls => reply \\x15\\x03\\x01\\x00\\x02\\x02\\x0a\\c",
-	"resp3 => reply _",
-	"extra => reply +OK\\r\\n+OK",
-	"unasked => reply +OK ; delay 20 ; reply +LATE",
-	"silent => lose",
-	"slowly => delay 300 ; reply +OK",
-	"hangup => close",
-	"half => reply $10\\r\\nabc\\c ; close",
-	"parts => reply *2\\r\\n$3\\r\\nab\\c ; delay 20 ; reply c\\r\\n:1",
-	"leak => reply -ERR odd command, with args beginning with: 'hunter2' "
-	"'hunter",
-	"readonly => reply -READONLY You can't write",
-	"noname => reply +OK",
-	"client setname unwanted => reply -NOPERM no",
-	"client setname crowd => reply -ERR max number of clients reached ; "
-	"close",
-	"client setname denied => reply -DENIED Redis is in protected mode ; "
-	"close",
-	"auth nobody => reply -WRONGPASS invalid 'hunter2hunter2' pair",
-	"auth open => reply -ERR AUTH <password> called without any password",
-	"evalsha => reply -NOSCRIPT No matching script.",
-	"subscribe odd => reply +OK",
-	"subscribe gone => reply *3\\r\\n+subscribe\\r\\n+gone\\r\\n:1 ; close",
-	"subscribe both => reply *3\\r\\n+subscribe\\r\\n+both\\r\\n:1\\r\\n"
-	"*3\\r\\n+message\\r\\n+both\\r\\n+hello",
-};
-
 static int
 set_up(void **state)
 {
 	const char *tmp = getenv("TMPDIR");
-	char endpoint[101];
 	sigset_t child;
 
 	(void)state;
@@ -301,7 +227,6 @@ set_up(void **state)
 	    tmp != NULL && strlen(tmp) < 40 ? tmp : "/tmp");
 	if (mkdtemp(dir) == NULL)
 		return -1;
-	fake = start_fake(in_dir("f"), rules, COUNT(rules), endpoint);
 	start_server();
 	return 0;
 }
@@ -309,35 +234,13 @@ set_up(void **state)
 static int
 tear_down(void **state)
 {
-	const char *names[] = { "f", "s", "log", "full" };
+	const char *names[] = { "s", "full" };
 
 	(void)state;
 	stop_process(server);
-	stop_process(fake);
 	for (size_t i = 0; i < COUNT(names); i++)
 		(void)unlink(in_dir(names[i]));
 	return rmdir(dir);
-}
-
-/* Wait for a line of the fake server's log that ends with TEXT. */
-static void
-wait_log(const char *text)
-{
-	static char log[1 << 20];
-	char line[200];
-
-	snprintf(line, sizeof(line), " %s\n", text);
-	for (int i = 0; i < stretched(1000); i++) {
-		int fd = open(in_dir("log"), O_RDONLY | O_CLOEXEC);
-		ssize_t n = read(fd, log, sizeof(log) - 1);
-
-		(void)close(fd);
-		log[n > 0 ? n : 0] = '\0';
-		if (strstr(log, line) != NULL)
-			return;
-		(void)poll(NULL, 0, 5);
-	}
-	fail_msg("no '%s' in the log", text);
 }
 
 /* ------------------------------------------------------------------ */
@@ -389,9 +292,8 @@ ask(struct session *s, int ms, const char *const *words, struct reply **reply)
 		n++;
 	why.text[0] = '\0';
 	return session_call(s,
-	    &(struct session_request){ .argc = n,
-		.argv = words,
-		.deadline = deadline_after_ms(ms) },
+	    &(struct session_request){
+		.argc = n, .argv = words, .deadline = deadline_after_ms(ms) },
 	    reply, &why);
 }
 
@@ -424,8 +326,7 @@ subscribe(struct session *s, const char *channel)
 
 /* Ask, and have the result WANT and a text with PART. */
 static void
-ends(struct session *s, const char *word, enum result want,
-    const char *part)
+ends(struct session *s, const char *word, enum result want, const char *part)
 {
 	struct reply *reply;
 	enum result r = ask(s, stretched(2000), WORDS(word), &reply);
@@ -457,8 +358,8 @@ expect(void *arg)
 
 /* The same in another thread, from which no process is forked. */
 static void
-ends_in_a_thread(struct session *s, const char *word, enum result want,
-    const char *part)
+ends_in_a_thread(
+    struct session *s, const char *word, enum result want, const char *part)
 {
 	struct expectation e = { s, word, want, part };
 	pthread_t thread;
@@ -491,7 +392,7 @@ took(int64_t since, int ms)
 	int64_t passed = (deadline_now() - since) / DEADLINE_MS;
 
 	if (passed > ms + stretched(150))
-		(void)poll(NULL, 0, 200);	/* the runner was held up, too */
+		(void)poll(NULL, 0, 200); /* the runner was held up, too */
 	if (passed < ms || passed > ms + stretched(150))
 		fail_msg("took %lld ms, not %d", (long long)passed, ms);
 }
@@ -502,19 +403,11 @@ real(void)
 	return in_dir("s");
 }
 
-static const char *
-faked(void)
-{
-	return in_dir("f");
-}
-
-static void
-a_request_gets_its_reply(void **state)
+TEST(a_request_gets_its_reply)
 {
 	struct session *s = session_to(real());
 	struct reply *r;
 
-	(void)state;
 	assert_false(session_is_open(s));
 	assert_int_equal(watched(s), -1);
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
@@ -522,7 +415,8 @@ a_request_gets_its_reply(void **state)
 	assert_true(session_check(s));
 	assert_true(fcntl(watched(s), F_GETFD) & FD_CLOEXEC);
 	assert_string_equal(answer(s, WORDS("SET", "k", "v w")), "OK");
-	assert_int_equal(ask(s, stretched(2000), WORDS("MGET", "k", "none"), &r), 0);
+	assert_int_equal(
+	    ask(s, stretched(2000), WORDS("MGET", "k", "none"), &r), 0);
 	assert_int_equal(reply_count(r), 2);
 	assert_string_equal(reply_text(reply_at(r, 0)), "v w");
 	assert_int_equal(reply_kind(reply_at(r, 1)), REPLY_NIL);
@@ -530,70 +424,11 @@ a_request_gets_its_reply(void **state)
 	session_free(s);
 }
 
-static void
-lengths_may_be_given(void **state)
-{
-	struct session *s = session_to(real());
-	const char *words[] = { "ECHO", "a\0b" };
-	size_t lens[] = { 4, 3 };
-	struct reply *r;
-
-	(void)state;
-	assert_int_equal(session_call(s,
-			     &(struct session_request){ .argc = 2,
-				 .argv = words,
-				 .lens = lens,
-				 .deadline = deadline_after_ms(stretched(2000)) },
-			     &r, &why),
-	    RESULT_OK);
-	assert_int_equal(reply_length(r), 3);
-	assert_memory_equal(reply_text(r), "a\0b", 4);
-	reply_free(r);
-	session_free(s);
-}
-
-static void
-it_greets_before_the_first_request(void **state)
-{
-	char text[200];
-	struct session *s;
-
-	(void)state;
-	snprintf(text, sizeof(text), "unix://ops:pw@%s?db=3", faked());
-	s = session_named(text, "nf-1");
-	assert_string_equal(answer(s, WORDS("noname", "1")), "OK");
-	wait_log("AUTH ops pw");
-	wait_log("SELECT 3");
-	wait_log("CLIENT SETNAME nf-1");
-	wait_log("noname 1");
-	session_free(s);
-}
-
-static void
-a_name_that_is_not_wanted_is_no_failure(void **state)
-{
-	struct session *s = session_named(faked(), "unwanted");
-
-	(void)state;
-	assert_string_equal(answer(s, WORDS("noname")), "OK");
-	session_free(s);
-	s = session_named(faked(), "crowd");
-	ends(s, "noname", RESULT_RETRY, "max number of clients");
-	assert_int_equal(why.status, STATUS_UNAVAILABLE);
-	session_free(s);
-	s = session_named(faked(), "denied");
-	ends(s, "noname", RESULT_REFUSED, "DENIED");
-	assert_int_equal(why.status, STATUS_REFUSED);
-	session_free(s);
-}
-
-static void
-no_listener_is_refused_at_once(void **state)
+TEST(no_listener_is_refused_at_once)
 {
 	struct session *s = session_to("redis://127.0.0.1:1");
 	int64_t now = deadline_now();
 
-	(void)state;
 	ends(s, "PING", RESULT_BROKEN,
 	    "cannot connect to '127.0.0.1:1': connection refused");
 	assert_int_equal(why.status, STATUS_UNAVAILABLE);
@@ -604,150 +439,17 @@ no_listener_is_refused_at_once(void **state)
 	session_free(s);
 }
 
-static void
-a_total_deadline_stops_a_drip(void **state)
-{
-	struct session *s = session_to(faked());
-	int64_t now = deadline_now();
-	struct reply *r;
-
-	(void)state;
-	assert_int_equal(ask(s, 300, WORDS("drip"), &r), RESULT_TIMEOUT);
-	took(now, 300);
-	assert_null(r);
-	assert_non_null(strstr(why.text, "no reply from '"));
-	assert_non_null(strstr(why.text, "' within "));
-	assert_int_equal(why.status, STATUS_UNAVAILABLE);
-	assert_false(session_is_open(s));
-	assert_int_equal(watched(s), -1);
-	/* The rest of the drip is nobody's reply. */
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	session_free(s);
-}
-
-static void
-replies_may_come_in_parts(void **state)
-{
-	struct session *s = session_to(faked());
-	struct reply *r;
-
-	(void)state;
-	assert_int_equal(ask(s, stretched(2000), WORDS("parts"), &r), 0);
-	assert_string_equal(reply_word(r), "abc");
-	assert_int_equal(reply_integer(reply_at(r, 1), 0), 1);
-	reply_free(r);
-	session_free(s);
-}
-
-static void
-hostile_replies_end_the_connection_early(void **state)
-{
-	struct session *s = session_to(faked());
-	struct rusage before, after;
-	int64_t now = deadline_now();
-
-	(void)state;
-	getrusage(RUSAGE_SELF, &before);
-	ends(s, "line", RESULT_BROKEN, "reply exceeds 64 KiB");
-	ends(s, "flood", RESULT_BROKEN, "reply exceeds 64 KiB");
-	ends(s, "array", RESULT_BROKEN, "reply exceeds 64 KiB");
-	ends(s, "nested", RESULT_BROKEN, "reply exceeds 64 KiB");
-	ends(s, "deep", RESULT_BROKEN, "is not a Redis server");
-	ends(s, "http", RESULT_BROKEN,
-	    "is not a Redis server: it replied 'HTTP/1.1 400 Bad Request'");
-	ends(s, "tls", RESULT_BROKEN, "(is it a TLS port?)");
-	ends(s, "resp3", RESULT_BROKEN, "is not a Redis server");
-	ends(s, "extra", RESULT_BROKEN, "sent an unexpected extra reply");
-	assert_int_equal(why.status, STATUS_UNAVAILABLE);
-	getrusage(RUSAGE_SELF, &after);
-	assert_true(deadline_now() - now < stretched(1000) * DEADLINE_MS);
-	assert_true(after.ru_maxrss - before.ru_maxrss < 20000);
-	assert_false(session_is_open(s));
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	session_free(s);
-}
-
-static void
-the_cap_can_be_raised(void **state)
-{
-	struct session *s = session_to(real());
-	struct reply *r;
-
-	(void)state;
-	(void)answer(s, WORDS("SETRANGE", "big", "99999", "x"));
-	assert_int_equal(
-	    ask(s, stretched(2000), WORDS("GET", "big"), &r), RESULT_BROKEN);
-	assert_non_null(strstr(why.text, "reply exceeds 64 KiB"));
-	session_cap(s, 1024 * 1024);
-	assert_int_equal(ask(s, stretched(2000), WORDS("GET", "big"), &r), RESULT_OK);
-	assert_int_equal(reply_length(r), 100000);
-	reply_free(r);
-	session_free(s);
-}
-
-static void
-a_lost_connection_is_made_again(void **state)
-{
-	struct session *s = session_to(faked());
-
-	(void)state;
-	ends(s, "hangup", RESULT_BROKEN, "closed the connection");
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	ends(s, "half", RESULT_BROKEN, "closed the connection");
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	session_free(s);
-}
-
-static void
-a_server_that_hung_up_while_idle_is_not_noticed(void **state)
-{
-	struct session *s = session_to(real()), *other = session_to(real());
-	struct pollfd p;
-
-	(void)state;
-	(void)answer(other, WORDS("PING"));
-	(void)answer(s, WORDS("PING"));
-	(void)answer(
-	    other, WORDS("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes"));
-	(void)session_watch(s, &p);
-	assert_int_equal(poll(&p, 1, stretched(2000)), 1);
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	(void)answer(
-	    other, WORDS("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes"));
-	(void)session_watch(s, &p);
-	assert_int_equal(poll(&p, 1, stretched(2000)), 1);
-	assert_false(session_check(s));
-	assert_int_equal(watched(s), -1);
-	session_free(s);
-	session_free(other);
-}
-
-static void
-what_nobody_asked_for_is_nobodys_reply(void **state)
-{
-	struct session *s = session_to(faked());
-	struct pollfd p;
-
-	(void)state;
-	assert_string_equal(answer(s, WORDS("unasked")), "OK");
-	(void)session_watch(s, &p);
-	assert_int_equal(poll(&p, 1, stretched(2000)), 1);
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	session_free(s);
-}
-
-static void
-wrong_credentials_are_refused_by_name(void **state)
+TEST(wrong_credentials_are_refused_by_name)
 {
 	char text[200];
 	struct session *s;
 	struct reply *r;
 
-	(void)state;
 	snprintf(text, sizeof(text), "unix://ops:hunter2@%s", real());
 	s = session_to(text);
 	/* Here the default user may do without a password. */
-	assert_int_equal(ask(s, stretched(2000), WORDS("PING"), &r), RESULT_REFUSED);
+	assert_int_equal(
+	    ask(s, stretched(2000), WORDS("PING"), &r), RESULT_REFUSED);
 	assert_string_equal(reply_text(r), "PONG");
 	reply_free(r);
 	assert_non_null(strstr(why.text, "refused user 'ops': WRONGPASS"));
@@ -757,86 +459,49 @@ wrong_credentials_are_refused_by_name(void **state)
 	session_free(s);
 }
 
-static void
-passwords_are_not_shown_though_the_server_does(void **state)
-{
-	char text[200];
-	struct session *s;
-
-	(void)state;
-	snprintf(text, sizeof(text), "unix://:hunter2@%s", faked());
-	s = session_to(text);
-	ends(s, "leak", RESULT_FAILED,
-	    "with args beginning with: '***' 'hunter");
-	session_free(s);
-	snprintf(text, sizeof(text), "unix://nobody@%s", faked());
-	session_free(session_to(text));
-	url.login.password = "hunter2hunter2";
-	s = session_new(&settings);
-	ends(s, "leak", RESULT_REFUSED, "invalid '***' pair");
-	session_free(s);
-}
-
 /* The default user may do everything, and AUTH fails: undo what was done. */
-static void
-a_request_that_passed_without_its_greeting_is_undone(void **state)
+TEST(a_request_that_passed_without_its_greeting_is_undone)
 {
 	char text[200];
 	struct session *s, *other = session_to(real());
 	struct reply *r;
 	const char *args[] = { "undone", "marker" };
 
-	(void)state;
 	(void)answer(other, WORDS("SET", "undone", "1"));
 	snprintf(text, sizeof(text), "unix://%s?db=99", real());
 	s = session_to(text);
-	assert_int_equal(ask(s, stretched(2000), WORDS("PING"), &r), RESULT_FAILED);
+	assert_int_equal(
+	    ask(s, stretched(2000), WORDS("PING"), &r), RESULT_FAILED);
 	assert_int_equal(why.status, STATUS_CONFIG);
 	assert_non_null(strstr(why.text, "has no database 99: ERR DB index"));
 	assert_string_equal(reply_text(r), "PONG");
 	reply_free(r);
 	assert_false(session_is_open(s));
-	assert_int_equal(call(s, SESSION_UNDO, &mark, 2, args, &r),
-	    RESULT_OK);
+	assert_int_equal(call(s, SESSION_UNDO, &mark, 2, args, &r), RESULT_OK);
 	assert_string_equal(reply_text(reply_at(r, 2)), "1");
 	reply_free(r);
 	session_close(s);
-	assert_int_equal(call(s, SESSION_UNDO, &mark, 2, args, &r),
-	    RESULT_BROKEN);
+	assert_int_equal(
+	    call(s, SESSION_UNDO, &mark, 2, args, &r), RESULT_BROKEN);
 	assert_null(r);
 	session_free(s);
 	session_free(other);
-	snprintf(text, sizeof(text), "unix://open:x@%s", faked());
-	s = session_to(text);
-	assert_int_equal(ask(s, stretched(2000), WORDS("PING"), &r), RESULT_REFUSED);
-	assert_string_equal(reply_text(r), "PONG");
-	reply_free(r);
-	session_free(s);
 }
 
-static void
-scripts_are_sent_when_the_server_does_not_know_them(void **state)
+TEST(scripts_are_sent_when_the_server_does_not_know_them)
 {
-	struct session *s = session_to(faked());
+	struct session *s = session_to(real());
 	struct reply *r;
 	struct script known = mark;
 	char sha[41];
 	const char *args[] = { "a", "b" };
 
-	(void)state;
-	assert_int_equal(call(s, SESSION_CALL, &mark, 2, args, &r),
-	    RESULT_OK);
-	reply_free(r);
-	wait_log("EVALSHA 0123456789012345678901234567890123456789 2 a b");
-	session_free(s);
-	s = session_to(real());
 	snprintf(sha, sizeof(sha), "%s",
 	    answer(s, WORDS("SCRIPT", "LOAD", mark.source)));
 	known.sha1 = sha;
 	for (int i = 0; i < 2; i++) {
 		assert_int_equal(
-		    call(s, SESSION_CALL, &known, 2, args, &r),
-		    RESULT_OK);
+		    call(s, SESSION_CALL, &known, 2, args, &r), RESULT_OK);
 		assert_string_equal(reply_word(r), "marked");
 		reply_free(r);
 		(void)answer(s, WORDS("SCRIPT", "FLUSH"));
@@ -844,8 +509,7 @@ scripts_are_sent_when_the_server_does_not_know_them(void **state)
 	session_free(s);
 }
 
-static void
-errors_inside_scripts_are_judged(void **state)
+TEST(errors_inside_scripts_are_judged)
 {
 	const struct script wrong = { "wrong",
 		"return redis.call('HGET', KEYS[1], 'x')",
@@ -854,25 +518,22 @@ errors_inside_scripts_are_judged(void **state)
 	struct reply *r;
 	const char *args[] = { "k" };
 
-	(void)state;
 	(void)answer(s, WORDS("SET", "k", "v"));
-	assert_int_equal(call(s, SESSION_CALL, &wrong, 1, args, &r),
-	    RESULT_FAILED);
+	assert_int_equal(
+	    call(s, SESSION_CALL, &wrong, 1, args, &r), RESULT_FAILED);
 	assert_int_equal(why.status, STATUS_CONFIG);
 	assert_non_null(strstr(why.text, "WRONGTYPE"));
 	assert_true(session_is_open(s));
 	session_free(s);
 }
 
-static void
-missing_permissions_are_named(void **state)
+TEST(missing_permissions_are_named)
 {
 	char text[200];
 	struct session *s = session_to(real());
 	struct reply *r;
 	const char *args[] = { "a", "b" };
 
-	(void)state;
 	(void)answer(s, WORDS("ACL", "SETUSER", "few", "on", ">pw", "~*",
 			    "+ping", "+eval", "+evalsha"));
 	session_free(s);
@@ -882,16 +543,15 @@ missing_permissions_are_named(void **state)
 	ends(s, "TIME", RESULT_REFUSED,
 	    "refused user 'few': no permission for TIME (redis-cli ACL SETUSER "
 	    "few +time && redis-cli ACL SAVE)");
-	assert_int_equal(call(s, SESSION_CALL, &mark, 2, args, &r),
-	    RESULT_REFUSED);
+	assert_int_equal(
+	    call(s, SESSION_CALL, &mark, 2, args, &r), RESULT_REFUSED);
 	assert_int_equal(why.status, STATUS_REFUSED);
 	assert_non_null(
 	    strstr(why.text, "no permission for DEL (redis-cli ACL"));
 	session_free(s);
 }
 
-static void
-no_memory_there_is_worth_a_retry(void **state)
+TEST(no_memory_there_is_worth_a_retry)
 {
 	const struct script writes = { "writes",
 		"return redis.call('SET', KEYS[1], 'x')",
@@ -900,33 +560,26 @@ no_memory_there_is_worth_a_retry(void **state)
 	struct reply *r;
 	const char *args[] = { "a" };
 
-	(void)state;
 	(void)answer(s, WORDS("CONFIG", "SET", "maxmemory", "1"));
 	assert_int_equal(
 	    ask(s, stretched(2000), WORDS("SET", "a", "b"), &r), RESULT_RETRY);
 	assert_non_null(strstr(why.text, "OOM"));
-	assert_int_equal(call(s, SESSION_CALL, &writes, 1, args, &r),
-	    RESULT_RETRY);
+	assert_int_equal(
+	    call(s, SESSION_CALL, &writes, 1, args, &r), RESULT_RETRY);
 	assert_int_equal(why.status, STATUS_UNAVAILABLE);
 	assert_true(session_is_open(s));
 	(void)answer(s, WORDS("CONFIG", "SET", "maxmemory", "0"));
 	session_free(s);
-	s = session_to(faked());
-	ends(s, "readonly", RESULT_RETRY, "READONLY");
-	assert_false(session_is_open(s));
-	session_free(s);
 }
 
 /* A stopped server still has what was sent when it goes on. */
-static void
-goodbye_undoes_what_a_stopped_server_does_later(void **state)
+TEST(goodbye_undoes_what_a_stopped_server_does_later)
 {
 	struct session *s = session_to(real()), *other = session_to(real());
 	const char *args[] = { "late", "gone" };
 	int64_t now;
 	struct reply *r;
 
-	(void)state;
 	(void)answer(s, WORDS("DEL", "late", "gone"));
 	(void)kill(server, SIGSTOP);
 	now = deadline_now();
@@ -952,44 +605,30 @@ goodbye_undoes_what_a_stopped_server_does_later(void **state)
 	session_free(other);
 }
 
-static void
-an_interrupt_ends_the_wait(void **state)
+TEST(an_interrupt_ends_the_wait_for_a_name)
 {
-	struct session *s = session_to(faked());
-	const char *args[] = { "bye", "x" };
+	struct session *s = session_to("redis://slow");
+	int readable = open("/dev/null", O_RDONLY | O_CLOEXEC);
 	struct reply *r;
-	int ends_[2];
-	int64_t now;
 
-	(void)state;
-	assert_int_equal(pipe2(ends_, O_CLOEXEC), 0);
-	session_interrupt(s, ends_[0]);
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	assert_int_equal(write(ends_[1], "x", 1), 1);
-	now = deadline_now();
-	assert_int_equal(
-	    ask(s, 5000, WORDS("silent"), &r), RESULT_INTERRUPTED);
-	assert_null(r);
-	took(now, 0);
-	assert_false(session_is_open(s));
-	assert_int_equal(
-	    call(s, SESSION_GOODBYE, &mark, 2, args, &r), RESULT_OK);
-	/* Not while connecting to a name either. */
-	session_free(s);
-	s = session_to("redis://slow");
-	session_interrupt(s, ends_[0]);
+	session_interrupt(s, readable);
 	assert_int_equal(ask(s, 5000, WORDS("PING"), &r), RESULT_INTERRUPTED);
-	session_interrupt(s, -1);
 	session_free(s);
-	(void)close(ends_[0]);
-	(void)close(ends_[1]);
+	(void)close(readable);
 }
 
-/* A child that writes TEXT to whoever connects to FD, and may hang up. */
+#define PING_SIZE ((int)sizeof("*1\r\n$4\r\nPING\r\n") - 1)
+#define NEVER (-1)
+
+/*
+ * A child that writes TEXT to whoever connects to FD.  It closes the connection
+ * after HANG_UP_AFTER bytes, or NEVER.
+ */
 static pid_t
-start_answering(int fd, const char *text, bool hang_up)
+start_answering(int fd, const char *text, int hang_up_after)
 {
 	pid_t pid = fork();
+	char bytes[2 * PING_SIZE];
 
 	assert_int_not_equal(pid, -1);
 	if (pid == 0)
@@ -998,14 +637,16 @@ start_answering(int fd, const char *text, bool hang_up)
 		int one = accept(fd, NULL, NULL);
 
 		(void)!write(one, text, strlen(text));
-		if (hang_up)
+		if (hang_up_after > 0)
+			(void)!recv(
+			    one, bytes, (size_t)hang_up_after, MSG_WAITALL);
+		if (hang_up_after != NEVER)
 			(void)close(one);
 	}
 	return pid;
 }
 
-static void
-a_full_backlog_is_waited_for(void **state)
+TEST(a_full_backlog_is_waited_for)
 {
 	struct sockaddr_un un = { .sun_family = AF_UNIX };
 	int waiting[8], fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -1014,7 +655,6 @@ a_full_backlog_is_waited_for(void **state)
 	pid_t pid;
 	struct reply *r;
 
-	(void)state;
 	snprintf(un.sun_path, sizeof(un.sun_path), "%s", in_dir("full"));
 	assert_int_equal(bind(fd, (struct sockaddr *)&un, sizeof(un)), 0);
 	assert_int_equal(listen(fd, 0), 0);
@@ -1027,7 +667,7 @@ a_full_backlog_is_waited_for(void **state)
 	assert_int_equal(ask(s, 200, WORDS("PING"), &r), RESULT_BROKEN);
 	assert_non_null(strstr(why.text, "timed out after "));
 	took(now, 200);
-	pid = start_answering(fd, "+PONG\r\n", false);
+	pid = start_answering(fd, "+PONG\r\n", NEVER);
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
 	stop_process(pid);
 	for (size_t i = 0; i < COUNT(waiting); i++)
@@ -1037,8 +677,7 @@ a_full_backlog_is_waited_for(void **state)
 }
 
 /* It is cut short in the middle of the request: no SIGPIPE, and it is heard. */
-static void
-a_server_may_say_why_it_hangs_up(void **state)
+TEST(a_server_may_say_why_it_hangs_up)
 {
 	struct sockaddr_un un = { .sun_family = AF_UNIX };
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -1048,7 +687,6 @@ a_server_may_say_why_it_hangs_up(void **state)
 	struct reply *r;
 	pid_t pid;
 
-	(void)state;
 	assert_non_null(word);
 	memset(word, 'x', size);
 	word[size - 1] = '\0';
@@ -1056,8 +694,7 @@ a_server_may_say_why_it_hangs_up(void **state)
 	snprintf(un.sun_path, sizeof(un.sun_path), "%s", in_dir("full"));
 	assert_int_equal(bind(fd, (struct sockaddr *)&un, sizeof(un)), 0);
 	assert_int_equal(listen(fd, 5), 0);
-	pid =
-	    start_answering(fd, "-ERR max number of clients reached\r\n", true);
+	pid = start_answering(fd, "-ERR max number of clients reached\r\n", 0);
 	assert_int_equal(
 	    ask(s, stretched(2000), WORDS(word), &r), RESULT_RETRY);
 	assert_non_null(strstr(why.text, "says: ERR max number of clients"));
@@ -1069,135 +706,36 @@ a_server_may_say_why_it_hangs_up(void **state)
 }
 
 /* ------------------------------------------------------------------ */
-/* Several sessions */
-
-static void
-begin(struct session *s, const char *const *word)
-{
-	session_begin(s,
-	    &(struct session_request){ .argc = 1,
-		.argv = word,
-		.deadline = deadline_after_ms(stretched(2000)) });
-}
-
-/* Go on with the requests of both until they have ended: each gives OK. */
-static void
-step_both(struct session *a, struct session *b)
-{
-	struct session *waiting[2] = { a, b };
-
-	while (waiting[0] != NULL || waiting[1] != NULL) {
-		struct pollfd fds[2] = { { .fd = -1 }, { .fd = -1 } };
-		int64_t until = DEADLINE_NEVER;
-
-		for (int i = 0; i < 2; i++) {
-			struct reply *reply;
-
-			if (waiting[i] == NULL)
-				continue;
-			if (session_step(waiting[i], &reply, &why) ==
-			    RESULT_PENDING) {
-				until = deadline_min(until,
-				    session_watch(waiting[i], &fds[i]));
-				continue;
-			}
-			assert_string_equal(reply_text(reply), "OK");
-			reply_free(reply);
-			waiting[i] = NULL;
-			until = 0;
-		}
-		(void)poll(fds, 2, deadline_poll_ms(until, deadline_now()));
-	}
-}
-
-static void
-one_loop_drives_two_sessions(void **state)
-{
-	struct session *a = session_to(faked()), *b = session_new(&settings);
-	int64_t now = deadline_now();
-
-	(void)state;
-	begin(a, WORDS("slowly"));
-	begin(b, WORDS("slowly"));
-	step_both(a, b);
-	took(now, 300); /* and not the sum of both */
-	session_free(b);
-	session_free(a);
-}
-
-static void
-another_request_gives_up_the_one_under_way(void **state)
-{
-	struct session *s = session_to(faked());
-	const char *args[] = { "given", "up" };
-	struct reply *r;
-	struct pollfd fd;
-
-	(void)state;
-	begin(s, WORDS("silent"));
-	assert_int_equal(session_watch(s, &fd), 0);
-	assert_int_equal(session_step(s, &r, &why), RESULT_PENDING);
-	assert_true(session_watch(s, &fd) > deadline_now());
-	assert_int_equal(fd.events, POLLIN);
-	/* A goodbye goes behind it, anything else over a new connection. */
-	assert_int_equal(
-	    call(s, SESSION_GOODBYE, &mark, 2, args, &r), RESULT_OK);
-	wait_log("2 given up");
-	begin(s, WORDS("silent"));
-	assert_int_equal(session_step(s, &r, &why), RESULT_PENDING);
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	assert_true(session_watch(s, &fd) == DEADLINE_NEVER);
-	assert_true(fd.fd >= 0);
-	session_close(s);
-	assert_true(session_watch(s, &fd) == DEADLINE_NEVER);
-	assert_int_equal(fd.fd, -1);
-	session_free(s);
-}
-
-static void
-who_is_sent_elsewhere_takes_the_other_along(void **state)
-{
-	struct session *a = session_to(faked()), *b = session_new(&settings);
-	const char *const lost[] = { "readonly", "hangup" };
-	struct pollfd fd;
-	char text[10];
-
-	(void)state;
-	session_share(b, a);
-	for (size_t i = 0; i < COUNT(lost); i++) {
-		assert_int_equal(subscribe(b, "both"), RESULT_OK);
-		/* The message came with the confirmation. */
-		assert_int_equal(session_watch(b, &fd), 0);
-		assert_int_equal(session_message(b, text, sizeof(text)), 1);
-		assert_true(session_watch(b, &fd) == DEADLINE_NEVER);
-		assert_string_equal(answer(a, WORDS("PING")), "PONG");
-		/* Who hangs up by itself leaves the other alone. */
-		session_close(a);
-		assert_true(session_is_open(b));
-		ends(a, lost[i],
-		    i == 0 ? RESULT_RETRY : RESULT_BROKEN, "");
-		assert_false(session_is_open(b));
-		assert_int_equal(session_watch(b, &fd), 0);
-		assert_int_equal(session_message(b, text, sizeof(text)), -1);
-		assert_true(session_watch(b, &fd) == DEADLINE_NEVER);
-	}
-	session_free(b);
-	session_free(a);
-}
-
-/* ------------------------------------------------------------------ */
 /* Addresses */
 
-/* A port of 127.0.0.1 on which nobody listens (FULL: nobody accepts). */
+/* Bind a socket to *PORT of 127.0.0.1.  If that is 0, it gets a free port. */
+static int
+bind_port(int *port)
+{
+	struct sockaddr_in in = { .sin_family = AF_INET,
+		.sin_port = htons((uint16_t)*port),
+		.sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+	socklen_t len = sizeof(in);
+	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	(void)setsockopt(
+	    fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
+	assert_int_equal(bind(fd, (struct sockaddr *)&in, len), 0);
+	assert_int_equal(getsockname(fd, (struct sockaddr *)&in, &len), 0);
+	*port = ntohs(in.sin_port);
+	return fd;
+}
+
+/* A port on which nobody listens (FULL: nobody accepts), as long as *FD is
+ * open. */
 static int
 dead_port(int full, int *fd)
 {
-	struct sockaddr_in in = { .sin_family = AF_INET,
-		.sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+	struct sockaddr_in in;
 	socklen_t len = sizeof(in);
+	int port = 0;
 
-	*fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	assert_int_equal(bind(*fd, (struct sockaddr *)&in, len), 0);
+	*fd = bind_port(&port);
 	assert_int_equal(getsockname(*fd, (struct sockaddr *)&in, &len), 0);
 	if (full)
 		assert_int_equal(listen(*fd, 0), 0);
@@ -1206,7 +744,29 @@ dead_port(int full, int *fd)
 		    socket(
 			AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0),
 		    (struct sockaddr *)&in, len);
-	return ntohs(in.sin_port);
+	return port;
+}
+
+/* The same as start_answering(), at *PORT as bind_port() takes it. */
+static pid_t
+start_listening(int *port, const char *text, int hang_up_after)
+{
+	int fd = bind_port(port);
+
+	assert_int_equal(listen(fd, 8), 0);
+	pid_t pid = start_answering(fd, text, hang_up_after);
+
+	(void)close(fd);
+	return pid;
+}
+
+static struct session *
+session_at(const char *host, int port)
+{
+	char text[100];
+
+	snprintf(text, sizeof(text), "redis://%s:%d", host, port);
+	return session_to(text);
 }
 
 /* Nothing has been heard of children from here on. */
@@ -1232,24 +792,17 @@ no_helper_is_left(void)
 	assert_false(sigismember(&pending, SIGCHLD));
 }
 
-static void
-every_address_of_a_name_is_tried(void **state)
+TEST(every_address_of_a_name_is_tried)
 {
-	char endpoint[101], text[120];
-	struct session *s;
-	int fd;
-	pid_t pid = start_fake("127.0.0.1:0", NULL, 0, endpoint);
+	int fd, port = 0;
+	pid_t pid = start_listening(&port, "+PONG\r\n", NEVER);
+	struct session *s = session_at("127.0.0.1", port);
 
-	(void)state;
 	forget_children();
-	snprintf(text, sizeof(text), "redis://%s", endpoint);
-	s = session_to(text);
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
 	session_free(s);
-	snprintf(
-	    text, sizeof(text), "redis://two:%s", strchr(endpoint, ':') + 1);
 	other_port = dead_port(0, &fd);
-	s = session_to(text);
+	s = session_at("two", port);
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
 	no_helper_is_left();
 	/* The addresses are kept. */
@@ -1261,34 +814,27 @@ every_address_of_a_name_is_tried(void **state)
 	(void)close(fd);
 	/* A silent first one gets its share of the time, not more. */
 	other_port = dead_port(8, &fd);
-	s = session_to(text);
+	s = session_at("two", port);
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
 	session_free(s);
 	(void)close(fd);
 	stop_process(pid);
 }
 
-static void
-an_old_address_is_better_than_none(void **state)
+TEST(an_old_address_is_better_than_none)
 {
-	char endpoint[101], text[120];
-	struct session *s;
-	int fd;
-	pid_t pid = start_fake("127.0.0.1:0", NULL, 0, endpoint);
-	const char *port = strchr(endpoint, ':') + 1;
+	int fd, port = 0;
+	pid_t pid = start_listening(&port, "+PONG\r\n", NEVER);
+	struct session *s = session_at("two", port);
 
-	(void)state;
 	other_port = dead_port(0, &fd);
-	snprintf(text, sizeof(text), "redis://two:%s", port);
-	s = session_to(text);
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
 	session_close(s);
 	stop_process(pid);
 	ends(s, "PING", RESULT_BROKEN, "connection refused");
 	/* Now the name is to be resolved anew, and cannot be. */
 	name_of_two = "nothing";
-	snprintf(text, sizeof(text), "127.0.0.1:%s", port);
-	pid = start_fake(text, NULL, 0, endpoint);
+	pid = start_listening(&port, "+PONG\r\n", NEVER);
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
 	name_of_two = "two";
 	session_free(s);
@@ -1297,51 +843,41 @@ an_old_address_is_better_than_none(void **state)
 }
 
 /* The old address still accepts connections, so only the loss is a hint. */
-static void
-a_name_is_resolved_again_after_a_timeout_or_a_hang_up(void **state)
+TEST(a_name_is_resolved_again_after_a_timeout_or_a_hang_up)
 {
-	static const char *const old_rules[] = { "who => reply +old",
-		"silent => lose", "hangup => close" };
-	static const char *const new_rules[] = { "who => reply +new" };
-	char old_endpoint[101], new_endpoint[101], text[120];
-	pid_t old_server = start_fake(
-	    "127.0.0.1:0", old_rules, COUNT(old_rules), old_endpoint);
-	pid_t new_server = start_fake(
-	    "127.0.0.1:0", new_rules, COUNT(new_rules), new_endpoint);
-	const char *new_port = strchr(new_endpoint, ':') + 1;
+	int new_port = 0;
+	pid_t new_server = start_listening(&new_port, "+new\r\n", NEVER);
 
-	(void)state;
 	for (int hangs_up = 0; hangs_up <= 1; hangs_up++) {
-		struct session *s;
 		struct reply *none;
 
 		/* The process remembers the last answer for each name. */
 		name_of_two = hangs_up ? "two" : "pair";
-		snprintf(text, sizeof(text), "redis://%s:%s", name_of_two, new_port);
-		s = session_to(text);
-		other_port = atoi(strchr(old_endpoint, ':') + 1);
-		assert_string_equal(answer(s, WORDS("who")), "old");
-		other_port = atoi(new_port);
+		other_port = 0;
+		struct session *s = session_at(name_of_two, new_port);
+		pid_t old_server = start_listening(
+		    &other_port, "+old\r\n", hangs_up ? 2 * PING_SIZE : NEVER);
+
+		assert_string_equal(answer(s, WORDS("PING")), "old");
+		other_port = new_port;
 		if (hangs_up)
-			ends(s, "hangup", RESULT_BROKEN, "");
+			ends(s, "PING", RESULT_BROKEN, "");
 		else
 			assert_int_equal(
-			    ask(s, 20, WORDS("silent"), &none), RESULT_TIMEOUT);
-		assert_string_equal(answer(s, WORDS("who")), "new");
+			    ask(s, 20, WORDS("PING"), &none), RESULT_TIMEOUT);
+		assert_string_equal(answer(s, WORDS("PING")), "new");
 		session_free(s);
+		stop_process(old_server);
 	}
-	stop_process(old_server);
 	stop_process(new_server);
 }
 
-static void
-names_without_addresses_are_said_so(void **state)
+TEST(names_without_addresses_are_said_so)
 {
 	struct session *s = session_to("redis://none:7000");
 	int64_t now;
 	struct reply *r;
 
-	(void)state;
 	ends(s, "PING", RESULT_BROKEN,
 	    "cannot connect to 'none:7000': name or service not known");
 	ends_in_a_thread(s, "PING", RESULT_BROKEN, "name or service not known");
@@ -1360,14 +896,12 @@ names_without_addresses_are_said_so(void **state)
 	session_free(s);
 }
 
-static void
-connecting_has_a_budget_of_its_own(void **state)
+TEST(connecting_has_a_budget_of_its_own)
 {
 	struct session *s;
 	int64_t now = deadline_now();
 	struct reply *r;
 
-	(void)state;
 	session_free(session_to("redis://slow"));
 	settings.connect_ns = 100 * DEADLINE_MS;
 	s = session_new(&settings);
@@ -1377,27 +911,25 @@ connecting_has_a_budget_of_its_own(void **state)
 	session_free(s);
 }
 
-static void
-ipv6_works_where_it_exists(void **state)
+TEST(ipv6_works_where_it_exists)
 {
 	struct sockaddr_in6 in6 = { .sin6_family = AF_INET6,
 		.sin6_addr = IN6ADDR_LOOPBACK_INIT };
 	int fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	char endpoint[101], text[120];
+	socklen_t len = sizeof(in6);
 	struct session *s;
 	pid_t pid;
 
-	(void)state;
 	if (bind(fd, (struct sockaddr *)&in6, sizeof(in6)) != 0) {
 		print_message("# no IPv6 here\n");
 		(void)close(fd);
 		return;
 	}
+	assert_int_equal(getsockname(fd, (struct sockaddr *)&in6, &len), 0);
+	assert_int_equal(listen(fd, 1), 0);
+	pid = start_answering(fd, "+PONG\r\n", NEVER);
 	(void)close(fd);
-	pid = start_fake("::1:0", NULL, 0, endpoint);
-	snprintf(
-	    text, sizeof(text), "redis://[::1]:%s", strrchr(endpoint, ':') + 1);
-	s = session_to(text);
+	s = session_at("[::1]", ntohs(in6.sin6_port));
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
 	session_free(s);
 	stop_process(pid);
@@ -1406,17 +938,14 @@ ipv6_works_where_it_exists(void **state)
 /* ------------------------------------------------------------------ */
 /* Subscriptions */
 
-static void
-messages_come_one_by_one(void **state)
+TEST(messages_come_one_by_one)
 {
 	struct session *s = session_named(real(), "nf"), *other;
 	struct pollfd p;
 	char text[6];
 
-	(void)state;
 	assert_int_equal(session_message(s, text, sizeof(text)), -1);
-	assert_int_equal(subscribe(s, "ch"),
-	    RESULT_OK);
+	assert_int_equal(subscribe(s, "ch"), RESULT_OK);
 	assert_true(session_is_open(s));
 	assert_int_equal(session_message(s, text, sizeof(text)), 0);
 	other = session_to(real());
@@ -1441,45 +970,18 @@ messages_come_one_by_one(void **state)
 	session_free(other);
 }
 
-static void
-subscriptions_may_fail(void **state)
-{
-	struct session *s = session_to(faked());
-	char text[100];
-
-	(void)state;
-	assert_int_equal(subscribe(s, "odd"),
-	    RESULT_BROKEN);
-	assert_non_null(strstr(why.text, "did not confirm"));
-	assert_int_equal(subscribe(s, "gone"),
-	    RESULT_OK);
-	for (int i = 0; i < 400; i++) {
-		if (session_message(s, text, sizeof(text)) != 0)
-			break;
-		(void)poll(NULL, 0, 5);
-	}
-	assert_int_equal(watched(s), -1);
-	/* A message may come with the confirmation. */
-	assert_int_equal(subscribe(s, "both"),
-	    RESULT_OK);
-	assert_int_equal(session_message(s, text, sizeof(text)), 1);
-	assert_string_equal(text, "hello");
-	session_free(s);
-}
-
-static void
-another_process_can_take_over(void **state)
+TEST(another_process_can_take_over)
 {
 	struct session *s = session_to(real());
 	pid_t pid;
 	int status;
 
-	(void)state;
 	(void)answer(s, WORDS("SET", "k", "v"));
 	pid = fork();
 	if (pid == 0) {
 		struct reply *r;
-		int good = ask(s, stretched(2000), WORDS("GET", "k"), &r) == RESULT_OK &&
+		int good = ask(s, stretched(2000), WORDS("GET", "k"), &r) ==
+			       RESULT_OK &&
 			   strcmp(reply_text(r), "v") == 0;
 
 		reply_free(r);
@@ -1493,12 +995,10 @@ another_process_can_take_over(void **state)
 	session_free(s);
 }
 
-static void
-tls_is_never_replaced_by_plain_text(void **state)
+TEST(tls_is_never_replaced_by_plain_text)
 {
 	struct session *s = session_to("rediss://127.0.0.1:1");
 
-	(void)state;
 #ifdef NETFLOCK_TLS
 	ends(s, "PING", RESULT_BROKEN, "connection refused");
 	session_free(s);
@@ -1526,8 +1026,7 @@ resolved(const char *text, struct resolve_list *list, const char **reason)
 	return r;
 }
 
-static void
-a_name_gives_its_first_sixteen_addresses_or_a_reason(void **state)
+TEST(a_name_gives_its_first_sixteen_addresses_or_a_reason)
 {
 	static const char *const hidden[] = { "redis://hidden-name",
 		"redis://hidden-family", "redis://hidden-data" };
@@ -1535,7 +1034,6 @@ a_name_gives_its_first_sixteen_addresses_or_a_reason(void **state)
 	const char *reason;
 	int unused = dup(0);
 
-	(void)state;
 	(void)close(unused);
 	assert_int_equal(resolved("redis://many:100", &list, &reason), 0);
 	assert_int_equal(list.count, RESOLVE_MAX);
@@ -1544,7 +1042,8 @@ a_name_gives_its_first_sixteen_addresses_or_a_reason(void **state)
 		assert_int_equal(list.at[i].len, sizeof(struct sockaddr_in));
 	}
 	for (size_t i = 0; i < COUNT(hidden); i++)
-		assert_int_equal(resolved(hidden[i], &list, &reason), RESULT_OK);
+		assert_int_equal(
+		    resolved(hidden[i], &list, &reason), RESULT_OK);
 	assert_int_equal(
 	    resolved("redis://system", &list, &reason), RESULT_BROKEN);
 	assert_string_equal(reason, strerror(EMFILE));
@@ -1554,8 +1053,7 @@ a_name_gives_its_first_sixteen_addresses_or_a_reason(void **state)
 	assert_int_equal(fcntl(unused, F_GETFD), -1);
 }
 
-static void
-a_child_leaves_its_parents_resolver_alone(void **state)
+TEST(a_child_leaves_its_parents_resolver_alone)
 {
 	struct resolve_helper helper = { 0 };
 	struct resolve_list list;
@@ -1563,7 +1061,6 @@ a_child_leaves_its_parents_resolver_alone(void **state)
 	pid_t child;
 	int status;
 
-	(void)state;
 	session_free(session_to("redis://slow"));
 	assert_int_equal(
 	    resolve_url(&helper, &url, &list, &reason), RESULT_PENDING);
@@ -1586,8 +1083,7 @@ a_child_leaves_its_parents_resolver_alone(void **state)
 	no_helper_is_left();
 }
 
-static void
-a_tcp_connection_notices_a_dead_peer(void **state)
+TEST(a_tcp_connection_notices_a_dead_peer)
 {
 	static const struct {
 		int level, name, value;
@@ -1599,17 +1095,11 @@ a_tcp_connection_notices_a_dead_peer(void **state)
 		{ IPPROTO_TCP, TCP_KEEPCNT, 3 },
 		{ IPPROTO_TCP, TCP_USER_TIMEOUT, 15000 },
 	};
-	int fd, port = dead_port(0, &fd);
-	struct session *s;
-	char text[40];
-	pid_t pid;
+	int port = 0;
+	pid_t pid = start_listening(&port, "+PONG\r\n", NEVER);
+	struct session *s = session_at("two", port);
 
-	(void)state;
-	assert_int_equal(listen(fd, 1), 0);
-	pid = start_answering(fd, "+PONG\r\n", false);
 	other_port = port;
-	snprintf(text, sizeof(text), "redis://two:%d", port);
-	s = session_to(text);
 	assert_string_equal(answer(s, WORDS("PING")), "PONG");
 	for (size_t i = 0; i < COUNT(options); i++) {
 		int value = 0;
@@ -1622,60 +1112,6 @@ a_tcp_connection_notices_a_dead_peer(void **state)
 	}
 	session_free(s);
 	stop_process(pid);
-	(void)close(fd);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_request_gets_its_reply),
-		cmocka_unit_test(lengths_may_be_given),
-		cmocka_unit_test(it_greets_before_the_first_request),
-		cmocka_unit_test(a_name_that_is_not_wanted_is_no_failure),
-		cmocka_unit_test(no_listener_is_refused_at_once),
-		cmocka_unit_test(a_total_deadline_stops_a_drip),
-		cmocka_unit_test(replies_may_come_in_parts),
-		cmocka_unit_test(hostile_replies_end_the_connection_early),
-		cmocka_unit_test(the_cap_can_be_raised),
-		cmocka_unit_test(a_lost_connection_is_made_again),
-		cmocka_unit_test(
-		    a_server_that_hung_up_while_idle_is_not_noticed),
-		cmocka_unit_test(what_nobody_asked_for_is_nobodys_reply),
-		cmocka_unit_test(wrong_credentials_are_refused_by_name),
-		cmocka_unit_test(
-		    passwords_are_not_shown_though_the_server_does),
-		cmocka_unit_test(
-		    a_request_that_passed_without_its_greeting_is_undone),
-		cmocka_unit_test(
-		    scripts_are_sent_when_the_server_does_not_know_them),
-		cmocka_unit_test(errors_inside_scripts_are_judged),
-		cmocka_unit_test(missing_permissions_are_named),
-		cmocka_unit_test(no_memory_there_is_worth_a_retry),
-		cmocka_unit_test(
-		    goodbye_undoes_what_a_stopped_server_does_later),
-		cmocka_unit_test(an_interrupt_ends_the_wait),
-		cmocka_unit_test(a_full_backlog_is_waited_for),
-		cmocka_unit_test(a_server_may_say_why_it_hangs_up),
-		cmocka_unit_test(one_loop_drives_two_sessions),
-		cmocka_unit_test(another_request_gives_up_the_one_under_way),
-		cmocka_unit_test(who_is_sent_elsewhere_takes_the_other_along),
-		cmocka_unit_test(every_address_of_a_name_is_tried),
-		cmocka_unit_test(an_old_address_is_better_than_none),
-		cmocka_unit_test(
-		    a_name_is_resolved_again_after_a_timeout_or_a_hang_up),
-		cmocka_unit_test(names_without_addresses_are_said_so),
-		cmocka_unit_test(connecting_has_a_budget_of_its_own),
-		cmocka_unit_test(ipv6_works_where_it_exists),
-		cmocka_unit_test(messages_come_one_by_one),
-		cmocka_unit_test(subscriptions_may_fail),
-		cmocka_unit_test(another_process_can_take_over),
-		cmocka_unit_test(tls_is_never_replaced_by_plain_text),
-		cmocka_unit_test(
-		    a_name_gives_its_first_sixteen_addresses_or_a_reason),
-		cmocka_unit_test(a_child_leaves_its_parents_resolver_alone),
-		cmocka_unit_test(a_tcp_connection_notices_a_dead_peer),
-	};
-
-	return cmocka_run_group_tests(tests, set_up, tear_down);
-}
+RUN_TESTS(.before_all = set_up, .after_all = tear_down)

@@ -38,7 +38,7 @@ static const struct step greetings[] = {
 	    .requests = "<7001>, AUTH p, SELECT 1, PING" },
 	{ .url = "redis://me@" FIRST,
 	    .reply = "OK",
-	    .requests = "<7001>, AUTH me , PING" },
+	    .requests = "<7001>, AUTH me '', PING" },
 	{ .url = "redis://:@" FIRST,
 	    .reply = "OK",
 	    .requests = "<7001>, PING" },
@@ -57,6 +57,26 @@ static const struct step greetings[] = {
 	{ .settings = { .detects_cluster = true },
 	    .rules = { ERROR("HELLO", CROWDED), NOAUTH },
 	    SAYS_CROWDED },
+	{ .settings = { .client_name = "n" },
+	    .rules = { ERROR("CLIENT", "NOPERM no") },
+	    .reply = "OK" },
+	{ .settings = { .client_name = "n" },
+	    .rules = { { .to = "CLIENT",
+		.reply = "-" CROWDED,
+		.closes = true } },
+	    SAYS_CROWDED },
+	{ .settings = { .client_name = "n" },
+	    .rules = { { .to = "CLIENT",
+		.reply = "-DENIED x",
+		.closes = true } },
+	    REFUSED,
+	    .failure = SERVER "refused: DENIED x" },
+	{ .url = AS_USER,
+	    .rules = { ERROR("AUTH", "WRONGPASS 'secret' 'secre") },
+	    REFUSED,
+	    .failure = SERVER
+	    "refused user 'me': WRONGPASS '***' 'secre" PASSWORD_ADVICE,
+	    .reply = "OK" },
 	/* The first failure counts, and the caller gets the reply to undo it.
 	 */
 	{ .url = AS_USER "/1",
@@ -129,7 +149,7 @@ TEST(a_session_keeps_its_name_and_only_the_owner_detects_a_cluster)
 	struct session *other = session_another(s);
 
 	name[0] = 'w';
-	RULES({ .to = "HELLO", .reply = "[mode cluster]" });
+	ON("HELLO", "[mode cluster]");
 	STEP(other, .reply = "OK",
 	    .requests = "<7001>, CLIENT SETNAME first, PING");
 	assert_false(session_in_cluster(other));
@@ -337,7 +357,7 @@ TEST(a_new_connection_falls_back_on_the_previous_password)
 		    .requests =
 			"<7001>, AUTH old, PING, <7001>, AUTH newer, PING");
 		file.accepted = false;
-		RULES({ .to = "AUTH old", .reply = "+OK" });
+		ON("AUTH old", "+OK");
 	}
 	/* Once the new one has worked on an open connection, it goes first. */
 	session_close(s);
@@ -363,9 +383,9 @@ TEST(a_password_that_worked_is_refused_for_good_after_five_seconds)
 		session_close(s);
 		STEP(s, .rules = { WRONGPASS("AUTH old"), NOAUTH }, FOR_NOW,
 		    .requests = "<7001>, AUTH old, PING");
-		network_pass(4999);
+		server_pass(4999);
 		STEP(s, FOR_NOW);
-		network_pass(1);
+		server_pass(1);
 		STEP(s, REFUSED, .failure = WRONG_PASSWORD);
 	}
 }
@@ -408,9 +428,9 @@ TEST(a_file_that_changes_during_the_login_is_tried_again)
 	session_begin(s, &q);
 	assert_int_equal(session_step(s, &reply, NULL), RESULT_PENDING);
 	write_password("newer");
-	assert_string_equal(network_requests(7001), "<7001>, AUTH old, PING");
+	assert_string_equal(server_requests(7001), "<7001>, AUTH old, PING");
 	assert_int_equal(session_step(s, &reply, NULL), RESULT_PENDING);
-	assert_string_equal(network_requests(7001), "<7001>, AUTH newer, PING");
+	assert_string_equal(server_requests(7001), "<7001>, AUTH newer, PING");
 }
 
 /* ------------------------------------------------------------------ */
@@ -676,6 +696,8 @@ TEST(a_quoted_error_has_no_secret_and_ends_with_a_whole_word)
 #define GARBAGE(bytes)                                     \
 	.rules = { { .to = "PING", .reply = "!" bytes } }, \
 	.result = RESULT_BROKEN, .closed = true
+#define THRICE(text) text text text
+#define TOO_LONG "'" FIRST "': reply exceeds 64 KiB"
 #define NOT_REDIS SERVER "is not a Redis server: it replied "
 
 static const struct step garbage[] = {
@@ -687,6 +709,13 @@ static const struct step garbage[] = {
 	    .failure = NOT_REDIS "'\x15\x03' (is it a TLS port?)" },
 	{ GARBAGE(TEN TEN TEN TEN TEN TEN "x"),
 	    .failure = NOT_REDIS "'" TEN TEN TEN TEN TEN TEN "'" },
+	{ GARBAGE("_\r\n"), .failure = NOT_REDIS "'_'" },
+	{ GARBAGE(THRICE(THRICE("*1\r\n")) ":1\r\n"),
+	    .failure = NOT_REDIS "'*1'" },
+	/* What announces too much is not waited for. */
+	{ GARBAGE("$2147483647\r\n"), .failure = TOO_LONG },
+	{ GARBAGE("*1000000000\r\n"), .failure = TOO_LONG },
+	{ GARBAGE("*2\r\n*1000000000\r\n"), .failure = TOO_LONG },
 	{ .url = AS_USER,
 	    GARBAGE("AUTH secret"),
 	    .failure = SERVER "sent an invalid reply: 'AUTH ***'" },

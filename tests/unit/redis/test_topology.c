@@ -163,17 +163,17 @@ TEST(the_master_is_sought_again_only_after_a_failure)
 	assert_true(session_is_unsettled(s));
 	STEP(s, .rules = { SILENT(7002), MASTER(7001) }, FINDS(FIRST),
 	    .ms = 1000);
-	assert_int_equal(network_connections(ANY_SERVER), 1);
+	assert_int_equal(server_connections(ANY_SERVER), 1);
 	id = session_server_id(s);
 	session_close(s);
 	STEP(s, .request = { SCRIPT }, FINDS(FIRST),
 	    .requests = "<7001>, HELLO 2, " BY_SHA);
-	network_push((struct rule){ .closes = true });
+	server_push((struct rule){ .closes = true });
 	STEP(s, .rules = { DOWN(7002) }, FINDS(FIRST), .at = 7002,
 	    .requests = "<7002>");
 	assert_false(session_is_unsettled(s));
 	assert_int_equal(session_server_id(s), id);
-	network_push((struct rule){ .closes = true });
+	server_push((struct rule){ .closes = true });
 	STEP(s, .rules = { DOWN(7001) }, BREAKS,
 	    .failure = NO_MASTER(TWO) "cannot connect to '" FIRST
 				      "': connection refused");
@@ -191,9 +191,9 @@ TEST(servers_that_were_compared_are_asked_afresh_next_time)
 	    .failure = NO_MASTER(TWO) "cannot connect to '" FIRST
 				      "': connection refused");
 	assert_false(session_answered(s));
-	RULES({ .to = CONNECT });
+	ON(CONNECT);
 	STEP(s, .rules = { MASTER(0), INFO(0, "master", "a") }, FINDS(FIRST));
-	network_push((struct rule){ .closes = true });
+	server_push((struct rule){ .closes = true });
 	STEP(s, .rules = { INFO(7002, "master", "b") }, RETRIES, .at = 7002,
 	    .requests = "<7002>, HELLO 2, <7002>, INFO replication",
 	    .failure = "two servers claim to be the master of '" TWO
@@ -216,7 +216,7 @@ TEST(a_node_that_led_nowhere_is_not_the_first_choice_again)
 	struct session *s = client_open("redis://" TWO, &finding);
 
 	STEP(s, .rules = { NODES }, FINDS(FIRST));
-	network_push((struct rule){ .closes = true });
+	server_push((struct rule){ .closes = true });
 	STEP(s, FINDS(FIRST));
 	for (int i = 0; i < 3; i++) {
 		STEP(s,
@@ -240,7 +240,7 @@ TEST(a_node_that_led_nowhere_is_not_the_first_choice_again)
 #define ASK_MASTER "SENTINEL MASTER m"
 #define ASK_ADDRESS "SENTINEL GET-MASTER-ADDR-BY-NAME m"
 #define VIEW(port, epoch, more) \
-	"[ip 127.0.0.1 port " port " config-epoch " epoch " " more "]"
+	"[ip 127.0.0.1 port '" port "' config-epoch '" epoch "' " more "]"
 #define PROMOTING         \
 	VIEW("7101", "1", \
 	    "flags master,failover_in_progress failover-state wait_promotion")
@@ -251,7 +251,7 @@ TEST(a_node_that_led_nowhere_is_not_the_first_choice_again)
 	{ .port = (number), .to = ASK_MASTER, .reply = (view) }
 #define NAMES(number, master, epoch) REPORTS(number, VIEW(master, epoch, ""))
 #define ALL_NAME_OLD NAMES(0, "7101", "1")
-#define NEW_ADDRESS { .to = ASK_ADDRESS, .reply = "[127.0.0.1 7102]" }
+#define NEW_ADDRESS { .to = ASK_ADDRESS, .reply = "[127.0.0.1 '7102']" }
 #define IN_PROGRESS(hosts) \
 	RETRIES, .failure = NO_MASTER(hosts "/m") "a failover is in progress"
 
@@ -281,7 +281,8 @@ static const struct step sentinels[] = {
 	    .rules = { NAMES(7003, "7102", "1"), NAMES(0, "7101", "0") },
 	    FINDS(NEW) },
 	{ THROUGH(TWO),
-	    .rules = { REPORTS(7002, "[ip 127.0.0.2 port 7101 config-epoch 1]"),
+	    .rules = { REPORTS(
+			   7002, "[ip 127.0.0.2 port '7101' config-epoch '1']"),
 		ALL_NAME_OLD },
 	    RETRIES,
 	    .failure = "two servers claim to be the master of '" TWO
@@ -305,7 +306,7 @@ static const struct step sentinels[] = {
 			", " ASK_ADDRESS },
 	{ THROUGH(FIRST),
 	    .rules = { { .to = ASK_MASTER, .reply = "-ERR No such master" },
-		{ .to = ASK_ADDRESS, .reply = "*-1" } },
+		{ .to = ASK_ADDRESS, .reply = "!*-1\r\n" } },
 	    MISCONFIGURED,
 	    .failure =
 		NO_MASTER(FIRST "/m") "the Sentinel '" FIRST
@@ -381,12 +382,12 @@ static const struct step sentinels[] = {
 TABLE_TEST(the_sentinels_of_the_latest_epoch_elect_the_master, sentinels)
 
 #define LISTS(number, replicas) \
-	REPORTS(number, VIEW("7101", "1", "num-slaves " replicas))
+	REPORTS(number, VIEW("7101", "1", "num-slaves '" replicas "'"))
 #define GRANT                                    \
 	.settings.replicas_ms = 300, .at = 7101, \
 	.request = { SCRIPT, .lasting = true }
 #define HELD { .to = "EVALSHA", .reply = "[held]" }
-#define REPLICATED(count) { .to = "WAIT", .reply = ":" count }
+#define REPLICATED(count) { .to = "WAIT", .reply = count }
 #define GRANTED "<7101>, HELLO 2, " BY_SHA
 #define CUT_OFF(votes, replicas)                                         \
 	.result = RESULT_RETRY, .reply = "held",                         \
@@ -429,7 +430,7 @@ static const struct step minorities[] = {
 	/* All of them fall silent during the request. */
 	{ THROUGH(FIRST), GRANT,
 	    .rules = { { .to = ASK_MASTER,
-			   .reply = VIEW("7101", "1", "num-slaves 1"),
+			   .reply = VIEW("7101", "1", "num-slaves '1'"),
 			   .once = true },
 		{ .to = "SENTINEL", .closes = true }, HELD, REPLICATED("0") },
 	    CUT_OFF("0 of 1", "only 0 of 1 replicas") },
@@ -451,27 +452,28 @@ TEST(a_script_needs_a_recent_confirmation_and_a_later_one)
 	struct session *s = open_through(SENTINELS(FIRST));
 
 	assert_true(session_has_sentinels(s));
-	network_pass(100);
+	server_pass(100);
 	STEP(s, .request = { SCRIPT }, .reply = "OK",
 	    .requests = BY_SHA ", " ASK_MASTER);
-	network_pass(101);
+	server_pass(101);
 	STEP(s, .reply = "OK", .requests = "PING");
 	STEP(s, .request = { .kind = SESSION_UNDO, SCRIPT }, .reply = "OK",
 	    .requests = BY_SHA);
 	STEP(s, .request = { .kind = SESSION_ASK, SCRIPT }, .reply = "OK",
 	    .requests = ASK_MASTER ", " BY_SHA ", " ASK_MASTER);
-	network_pass(101);
+	server_pass(101);
 	STEP(s, .request = { SCRIPT }, .rules = { NAMES(0, "7102", "2") },
 	    FINDS(NEW), .at = 7101, .requests = "");
 	session_close(s);
-	assert_int_equal(network_connections(ANY_SERVER), 1);
+	assert_int_equal(server_connections(ANY_SERVER), 1);
 	STEP(s, FINDS(NEW));
 	session_abandon(s);
-	assert_int_equal(network_connections(ANY_SERVER), 0);
-	network_pass(101);
+	assert_int_equal(server_connections(ANY_SERVER), 0);
+	server_pass(101);
 	STEP(s, FINDS(NEW));
 	STEP(s, .request = { SCRIPT },
-	    .rules = { REPORTS(0, "[ip 127.0.0.2 port 7102 config-epoch 3]") },
+	    .rules = { REPORTS(
+		0, "[ip 127.0.0.2 port '7102' config-epoch '3']") },
 	    FINDS("127.0.0.2:7102"), .at = 7102,
 	    .requests = "<7102>, HELLO 2, " BY_SHA);
 }
@@ -495,7 +497,7 @@ TEST(a_batch_is_confirmed_after_its_first_and_its_last_script)
 	assert_int_equal(
 	    session_many(s, &batch, deadline_after_ms(100), NULL), RESULT_OK);
 	assert_int_equal(count, 3);
-	assert_string_equal(network_requests(7001), ASK_MASTER ", " ASK_MASTER);
+	assert_string_equal(server_requests(7001), ASK_MASTER ", " ASK_MASTER);
 }
 
 TEST(the_master_stays_while_no_sentinel_answers)
@@ -506,21 +508,21 @@ TEST(the_master_stays_while_no_sentinel_answers)
 	/* They are waited for once, and then not for a second. */
 	STEP(s, .request = { SCRIPT }, .rules = { { .to = "SENTINEL" } },
 	    .timeout_ms = 4000, FINDS(OLD), .ms = 1000);
-	network_pass(999);
+	server_pass(999);
 	STEP(s, .request = { SCRIPT }, FINDS(OLD), .requests = BY_SHA);
-	network_pass(1);
+	server_pass(1);
 	STEP(
 	    s, .request = { SCRIPT }, .timeout_ms = 600, FINDS(OLD), .ms = 300);
 	assert_int_equal(session_server_id(s), id);
 	/* Their questions stay open for 10 s. */
-	network_pass(7399);
+	server_pass(7399);
 	STEP(s, .request = { SCRIPT }, .timeout_ms = 600, FINDS(OLD), .ms = 300,
 	    .requests = BY_SHA);
-	network_pass(1);
+	server_pass(1);
 	STEP(s, .request = { SCRIPT }, FINDS(OLD), .ms = ANY_TIME, .at = 7001,
 	    .requests = "<7001>, " ASK_MASTER);
 	s = open_through(SENTINELS(TWO));
-	network_pass(101);
+	server_pass(101);
 	STEP(s, .request = { SCRIPT },
 	    .rules = { { .to = "SENTINEL", .closes = true } }, FINDS(OLD));
 	STEP(s, .request = { SCRIPT }, FINDS(OLD),
@@ -556,7 +558,7 @@ TEST(a_late_answer_confirms_nothing)
 			   .once = true },
 		NAMES(0, "7102", "2") },
 	    FINDS(OLD), .ms = 1000);
-	network_pass(200);
+	server_pass(200);
 	STEP(s, .request = { SCRIPT }, FINDS(NEW),
 	    .requests =
 		ASK_MASTER ", <7102>, HELLO 2, " BY_SHA ", " ASK_MASTER);
@@ -574,10 +576,10 @@ TEST(a_sentinel_is_asked_anew_after_it_was_abandoned)
 		    .once = true },
 		ALL_NAME_OLD },
 	    FINDS(OLD), .ms = 1000);
-	assert_int_equal(network_connections(7001), 1);
-	assert_int_equal(network_connections(7002), 0);
+	assert_int_equal(server_connections(7001), 1);
+	assert_int_equal(server_connections(7002), 0);
 	session_abandon(s);
-	network_pass(1000);
+	server_pass(1000);
 	STEP(s, .request = { SCRIPT }, FINDS(OLD), .at = 7001,
 	    .requests = "<7001>, " ASK_MASTER ", " ASK_MASTER);
 }
@@ -585,23 +587,22 @@ TEST(a_sentinel_is_asked_anew_after_it_was_abandoned)
 TEST(an_interrupt_during_a_confirmation_leaves_the_connection_open)
 {
 	struct session *s = open_through(SENTINELS(FIRST));
-	int readable = open("/dev/null", O_RDONLY);
 
-	session_interrupt(s, readable);
+	server.interrupt_at = clock_now;
+	session_interrupt(s, INTERRUPT_FD);
 	STEP(s, .request = { SCRIPT },
 	    .rules = { { .to = ASK_MASTER,
 		.reply = VIEW("7101", "1", ""),
 		.delay_ms = 500,
 		.once = true } },
 	    .result = RESULT_INTERRUPTED);
-	network_pass(101);
+	server_pass(101);
 	STEP(s, .request = { SCRIPT }, .result = RESULT_INTERRUPTED,
 	    .requests = "");
 	session_interrupt(s, -1);
 	/* The answer to the interrupted round does not count. */
 	STEP(s, .request = { SCRIPT }, .rules = { NAMES(0, "7102", "2") },
 	    FINDS(NEW), .ms = 399, .at = 7101, .requests = "");
-	(void)close(readable);
 }
 
 TEST(an_earlier_epoch_counts_only_after_the_master_has_failed)
@@ -610,7 +611,7 @@ TEST(an_earlier_epoch_counts_only_after_the_master_has_failed)
 
 	STEP(s, .request = { SCRIPT }, .rules = { NAMES(0, "7102", "0") },
 	    FINDS(OLD));
-	network_push((struct rule){ .port = 7101, .closes = true });
+	server_push((struct rule){ .port = 7101, .closes = true });
 	STEP(s, .rules = { DOWN(7101) }, BREAKS,
 	    .failure = "cannot connect to '" OLD "': connection refused");
 	STEP(s, FINDS(NEW));
@@ -618,7 +619,7 @@ TEST(an_earlier_epoch_counts_only_after_the_master_has_failed)
 	s = open_through(SENTINELS(FIRST));
 	STEP(s, .request = { SCRIPT }, .rules = { NAMES(0, "7101", "0") },
 	    FINDS(OLD));
-	network_pass(101);
+	server_pass(101);
 	STEP(s, .request = { SCRIPT }, .rules = { NAMES(0, "7102", "0") },
 	    FINDS(NEW));
 }
@@ -633,9 +634,9 @@ TEST(a_failover_is_polled_every_50_ms_but_a_new_request_asks_at_once)
 	session_begin(s, &q);
 	for (int i = 0; i < 5; i++) {
 		assert_int_equal(session_step(s, &reply, NULL), RESULT_PENDING);
-		network_pass(10);
+		server_pass(10);
 	}
-	assert_string_equal(network_requests(7001), "<7001>, " ASK_MASTER);
+	assert_string_equal(server_requests(7001), "<7001>, " ASK_MASTER);
 	STEP(s, .rules = { ALL_NAME_OLD }, FINDS(OLD));
 }
 
@@ -653,13 +654,13 @@ TEST(only_a_holder_goes_on_when_a_promotion_stalls_for_ten_seconds)
 {
 	struct session *s = open_through(SENTINELS(FIRST));
 
-	network_pass(101);
+	server_pass(101);
 	STEP(s, .request = { SCRIPT }, .rules = { REPORTS(0, PROMOTING) },
 	    .timeout_ms = 12000, .result = RESULT_RETRY, .ms = 11900,
 	    .failure = NO_MASTER(FIRST "/m") "a failover is in progress");
 	STEP(s, .request = { SCRIPT }, .rules = { ALL_NAME_OLD }, FINDS(OLD));
 	session_hold(s);
-	network_pass(101);
+	server_pass(101);
 	STEP(s, .request = { SCRIPT }, .rules = { REPORTS(0, PROMOTING) },
 	    .timeout_ms = 12000, FINDS(OLD), .ms = 10050);
 	assert_true(session_is_unsettled(s));
@@ -668,7 +669,7 @@ TEST(only_a_holder_goes_on_when_a_promotion_stalls_for_ten_seconds)
 }
 
 #define AGED(number, epoch, ms) \
-	REPORTS(number, VIEW("7101", epoch, "role-reported-time " ms))
+	REPORTS(number, VIEW("7101", epoch, "role-reported-time '" ms "'"))
 
 TEST(the_earliest_estimate_of_the_latest_promotion_counts)
 {
@@ -682,7 +683,7 @@ TEST(the_earliest_estimate_of_the_latest_promotion_counts)
 	    FINDS(OLD));
 	promoted = clock_now - 7000 * DEADLINE_MS;
 	assert_int_equal(session_promoted_at(s), promoted);
-	network_pass(1000);
+	server_pass(1000);
 	STEP(s, .request = { SCRIPT }, .rules = { AGED(0, "1", "10") },
 	    FINDS(OLD));
 	assert_int_equal(session_promoted_at(s), promoted);
@@ -693,8 +694,8 @@ TEST(the_earliest_estimate_of_the_latest_promotion_counts)
 	STEP(s, .request = { SCRIPT },
 	    .rules = { REPORTS(0, VIEW("7101", "3",
 				      "failover-state reconf_slaves "
-				      "role-reported-time 900")),
-		{ .to = ASK_ADDRESS, .reply = "[127.0.0.1 7101]" } },
+				      "role-reported-time '900'")),
+		{ .to = ASK_ADDRESS, .reply = "[127.0.0.1 '7101']" } },
 	    FINDS(OLD));
 	assert_int_equal(session_promoted_at(s), clock_now);
 	STEP(s, .request = { SCRIPT }, .rules = { NAMES(0, "7101", "4") },
@@ -710,7 +711,7 @@ TEST(the_earliest_estimate_of_the_latest_promotion_counts)
 /* The length of a failover */
 
 #define DOWN_AFTER(number, ms) \
-	REPORTS(number, VIEW("7101", "1", "down-after-milliseconds " ms))
+	REPORTS(number, VIEW("7101", "1", "down-after-milliseconds '" ms "'"))
 #define NODE_TIMEOUT(text)                                         \
 	.settings = { .detects_cluster = true }, .rules = { NODES, \
 		{ .to = "CONFIG GET cluster-node-timeout", .reply = (text) } }
@@ -734,11 +735,11 @@ static const struct {
 	    .expected = { OF_SENTINELS(30000, 35000), .assumed = true } },
 	{ .first = { THROUGH(FIRST), .rules = { DOWN_AFTER(0, "2147483648") } },
 	    .expected = { OF_SENTINELS(30000, 35000), .assumed = true } },
-	{ .first = { NODE_TIMEOUT("[cluster-node-timeout 3000]") },
+	{ .first = { NODE_TIMEOUT("[cluster-node-timeout '3000']") },
 	    .expected = { OF_CLUSTER(3000, 8000) } },
-	{ .first = { NODE_TIMEOUT("[cluster-node-timeout 2147483647]") },
+	{ .first = { NODE_TIMEOUT("[cluster-node-timeout '2147483647']") },
 	    .expected = { OF_CLUSTER(2147483647, 4294969294) } },
-	{ .first = { NODE_TIMEOUT("[cluster-node-timeout 0]") },
+	{ .first = { NODE_TIMEOUT("[cluster-node-timeout '0']") },
 	    .expected = { OF_CLUSTER(15000, 32000), .assumed = true } },
 	{ .first = { NODE_TIMEOUT("-NOPERM x") },
 	    .expected = { OF_CLUSTER(15000, 32000), .assumed = true } },
@@ -769,7 +770,7 @@ TEST(the_outage_of_a_failover_follows_from_the_servers_settings)
 /* The nodes of a cluster */
 
 #define SLOTS(text) { .to = "CLUSTER SLOTS", .reply = (text) }
-#define ONE_RANGE SLOTS("[[:0 :9 [127.0.0.1 :7001 a]]]")
+#define ONE_RANGE SLOTS("[[0 9 [127.0.0.1 7001 a]]]")
 
 /* NODES as "HOST:PORT ...". */
 static const char *
@@ -801,23 +802,23 @@ find_nodes(const char *slots)
 TEST(each_master_is_visited_once)
 {
 	struct nodes *nodes =
-	    find_nodes("[[:0 :1 ['' :7001 a] [replica :7009 r]] [:2 :3 "
-		       "[127.0.0.2 :7001 b]] [:4 :5 [127.0.0.1 :7001 a]] [:6 "
-		       ":7 [? :7002 c]] [:8 :9 [a/b :7003 d]]]");
+	    find_nodes("[[0 1 ['' 7001 a] [replica 7009 r]] [2 3 "
+		       "[127.0.0.2 7001 b]] [4 5 [127.0.0.1 7001 a]] [6 "
+		       "7 [? 7002 c]] [8 9 [a/b 7003 d]]]");
 	struct session *s = client.session;
 	struct failure f;
 
 	assert_string_equal(
-	    network_requests(7001), "<7001>, HELLO 2, CLUSTER SLOTS");
+	    server_requests(7001), "<7001>, HELLO 2, CLUSTER SLOTS");
 	assert_string_equal(
 	    addresses(nodes), FIRST " 127.0.0.2:7001 " SECOND " a/b:7003");
 	assert_int_equal(nodes_go(s, nodes, 0, &f), RESULT_OK);
 	STEP(s, FINDS(FIRST), .requests = "PING");
 	assert_int_equal(nodes_go(s, nodes, 2, &f), RESULT_OK);
-	assert_int_equal(network_connections(7001), 0);
+	assert_int_equal(server_connections(7001), 0);
 	STEP(s, FINDS(SECOND), .requests = "<7002>, PING");
 	/* A node is reached again after a loss, not the URL's server. */
-	network_push((struct rule){ .closes = true });
+	server_push((struct rule){ .closes = true });
 	assert_false(session_check(s));
 	assert_int_equal(nodes_go(s, nodes, 2, &f), RESULT_OK);
 	STEP(s, FINDS(SECOND));
@@ -844,7 +845,7 @@ TEST(a_server_outside_a_cluster_is_the_only_node)
 	struct nodes *nodes = NULL;
 	struct failure f;
 
-	RULES({ .to = "HELLO", .reply = "-ERR unknown command" });
+	ON("HELLO", "-ERR unknown command");
 	assert_int_equal(
 	    reshard_observe(&reshard, s, deadline_after_ms(100), &nodes, &f),
 	    RESULT_OK);
@@ -866,13 +867,12 @@ TEST(the_digest_of_the_slots_has_bounds_and_owners_but_no_addresses)
 		const char *slots;
 		bool same;
 	} cases[] = {
-		{ .slots = "[[:0 :4 [h :1 a]] [:5 :9 [h :2 b]]]",
+		{ .slots = "[[0 4 [h 1 a]] [5 9 [h 2 b]]]", .same = true },
+		{ .slots = "[[5 9 [g 3 b] [r 4 r]] [0 4 [g 5 a]]]",
 		    .same = true },
-		{ .slots = "[[:5 :9 [g :3 b] [r :4 r]] [:0 :4 [g :5 a]]]",
-		    .same = true },
-		{ .slots = "[[:1 :4 [h :1 a]] [:5 :9 [h :2 b]]]" },
-		{ .slots = "[[:0 :4 [h :1 a]] [:5 :8 [h :2 b]]]" },
-		{ .slots = "[[:0 :4 [h :1 c]] [:5 :9 [h :2 b]]]" },
+		{ .slots = "[[1 4 [h 1 a]] [5 9 [h 2 b]]]" },
+		{ .slots = "[[0 4 [h 1 a]] [5 8 [h 2 b]]]" },
+		{ .slots = "[[0 4 [h 1 c]] [5 9 [h 2 b]]]" },
 	};
 	struct nodes *first = find_nodes(cases[0].slots);
 
@@ -889,7 +889,7 @@ TEST(the_digest_of_the_slots_has_bounds_and_owners_but_no_addresses)
 	id " " address " master - 1 2 " epoch " connected" slots "\n"
 #define OWNER(epoch, more) "$" LINE("a", FIRST "@17001", epoch, " 0-9" more)
 #define EMPTY(id, address) LINE(id, address, "0", "")
-#define MOVED_SLOTS "[[:0 :8 [127.0.0.1 :7001 a]] [:9 :9 [127.0.0.1 :7002 b]]]"
+#define MOVED_SLOTS "[[0 8 [127.0.0.1 7001 a]] [9 9 [127.0.0.1 7002 b]]]"
 
 /* The replies to CLUSTER NODES and SLOTS; NULL: as before, or one range. */
 static const struct {
@@ -911,7 +911,7 @@ static const struct {
 	    .passes = 2,
 	    .masters = FIRST },
 	{ .replies = { { .nodes = OWNER("5", "") }, { .slots = MOVED_SLOTS },
-	      { .slots = "[[:0 :9 [127.0.0.1 :7003 c]]]" } },
+	      { .slots = "[[0 9 [127.0.0.1 7003 c]]]" } },
 	    .passes = 2,
 	    .masters = FIRST " " SECOND " " THIRD },
 	/* The target of a migration is a master before it has a slot. */
@@ -929,7 +929,7 @@ static const struct {
 			     "a", FIRST "@1,one", "5", " 0-9 [8->-b] [9->-c]")
 			     EMPTY("b", SECOND "@1,two,shard-id=x")
 				 EMPTY("c", "::1:7003@1,,shard-id=y"),
-	      .slots = "[[:0 :9 [one :7001 a]]]" } },
+	      .slots = "[[0 9 [one 7001 a]]]" } },
 	    .passes = 2,
 	    .masters = "one:7001 two:7002 ::1:7003" },
 	/* Without CLUSTER NODES, each change of the slots counts. */
@@ -937,7 +937,7 @@ static const struct {
 	    .passes = 2,
 	    .masters = FIRST },
 	{ .replies = { { .nodes = "-NOPERM x" }, { .slots = MOVED_SLOTS },
-	      { .slots = "[[:0 :9 [127.0.0.1 :7001 a]]]" } },
+	      { .slots = "[[0 9 [127.0.0.1 7001 a]]]" } },
 	    .passes = 4,
 	    .masters = FIRST " " SECOND },
 };
@@ -952,8 +952,8 @@ TEST(a_scan_takes_one_pass_more_than_a_key_can_have_moved)
 		RULES(NODES, ONE_RANGE);
 		for (size_t j = 0; j < COUNT(reshards[i].replies); j++) {
 			if (reshards[i].replies[j].nodes != NULL)
-				RULES({ .to = "CLUSTER NODES",
-				    .reply = reshards[i].replies[j].nodes });
+				ON("CLUSTER NODES",
+				    reshards[i].replies[j].nodes);
 			if (reshards[i].replies[j].slots != NULL)
 				RULES(SLOTS(reshards[i].replies[j].slots));
 			assert_int_equal(
@@ -1002,7 +1002,7 @@ TEST(migrations_are_read_before_the_slots_except_at_first)
 		assert_int_equal(reshard_observe(&reshard, s,
 				     deadline_after_ms(100), &nodes, NULL),
 		    rounds[i].result);
-		assert_string_equal(network_requests(7001), rounds[i].requests);
+		assert_string_equal(server_requests(7001), rounds[i].requests);
 	}
 	nodes_free(nodes);
 }
@@ -1013,16 +1013,15 @@ TEST(a_redirect_to_a_node_that_failed_is_recognized)
 		const char *reply;
 		bool target;
 	} cases[] = {
-		{ .reply = "-MOVED 1 " FIRST "\r\n", .target = true },
-		{ .reply = "-ASK 1 :7002\r\n", .target = true },
-		{ .reply = "-MOVED 1 " THIRD "\r\n" },
-		{ .reply = "-MOVED 1 27.0.0.1:7001\r\n" },
-		{ .reply = "-MOVED 1 127.0.0.1:700\r\n" },
-		{ .reply = "-ERR 1 " FIRST "\r\n" },
-		{ .reply = "+MOVED 1 " FIRST "\r\n" },
+		{ .reply = "-MOVED 1 " FIRST, .target = true },
+		{ .reply = "-ASK 1 :7002", .target = true },
+		{ .reply = "-MOVED 1 " THIRD },
+		{ .reply = "-MOVED 1 27.0.0.1:7001" },
+		{ .reply = "-MOVED 1 127.0.0.1:700" },
+		{ .reply = "-ERR 1 " FIRST },
+		{ .reply = "+MOVED 1 " FIRST },
 	};
 	struct session *s = client_open(NULL, NULL);
-	struct redisReader *reader = NULL;
 	struct strings nodes = { 0 };
 
 	assert_true(unreachable_add(&nodes, s));
@@ -1034,14 +1033,12 @@ TEST(a_redirect_to_a_node_that_failed_is_recognized)
 	    FINDS(SECOND));
 	assert_true(unreachable_add(&nodes, s));
 	for (size_t i = 0; i < COUNT(cases); i++) {
-		struct reply *reply = reply_parse(
-		    &reader, cases[i].reply, strlen(cases[i].reply));
+		struct reply *reply = notation_parse(cases[i].reply);
 
 		assert_int_equal(
 		    unreachable_is_target(&nodes, s, reply), cases[i].target);
 		reply_free(reply);
 	}
-	reply_forget(&reader);
 	strings_free(&nodes);
 }
 

@@ -1,22 +1,20 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Stored texts, replies and results as strings, for the rows of a table.
+ * Stored texts and results as strings, for the rows of a table.
  *
- * In all of them, '|' stands for NUL.  A reply is a word, a 'quoted text', an
- * integer, nil, an <ERR error>, or an [array of these].  A test describes a
- * result with print(), and then calls assert_printed().
+ * In both, '|' stands for NUL.  A test describes a result with print(), and
+ * then calls assert_printed().
  */
-#ifndef NOTATION_H
-#define NOTATION_H
+#ifndef ROWS_H
+#define ROWS_H
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "cmocka/test.h"
+#include "cmocka/notation.h"
 
 #include "lock/snapshot.h"
-#include "redis/session/reply.h"
 
 #define NUMBER "%" PRId64
 /* The arguments for "%.*s". */
@@ -41,8 +39,6 @@ HELPER void print_flag(bool is_set, const char *word);
 HELPER void assert_printed(const char *expected, const char *row);
 /* The result lasts for the next three calls. */
 struct span text_of(const char *string);
-/* The caller frees the result. */
-struct reply *reply_of(const char *notation);
 
 struct text printed;
 
@@ -84,61 +80,6 @@ text_of(const char *string)
 	for (size_t i = 0; i <= len; i++)
 		text[i] = string[i] != '|' ? string[i] : '\0';
 	return (struct span){ text, len };
-}
-
-static const char *encode_value(struct text *resp, const char *at);
-
-/* These append the value at AT to RESP, and return its end. */
-static const char *
-encode_array(struct text *resp, const char *at)
-{
-	struct text elements = { 0 };
-	size_t count = 0;
-
-	for (; *(at += strspn(at, " ")) != ']'; count++)
-		at = encode_value(&elements, at);
-	text_format(resp, "*%zu\r\n", count);
-	text_add(resp, text_string(&elements), elements.len);
-	text_free(&elements);
-	return at + 1;
-}
-
-static const char *
-encode_value(struct text *resp, const char *at)
-{
-	bool quoted = *at == '\'' || *at == '<';
-	const char *word = at + quoted;
-	size_t len = strcspn(word, *at == '<' ? ">" : quoted ? "'" : " ]");
-
-	assert_true(*at != '\0');
-	if (*at == '[')
-		return encode_array(resp, at + 1);
-	if (*at == '<' || strchr("-0123456789", *at) != NULL) {
-		text_format(resp, "%c%.*s", quoted ? '-' : ':', (int)len, word);
-	} else if (strncmp(at, "nil", 3) == 0) {
-		text_put(resp, "$-1");
-	} else {
-		text_format(resp, "$%zu\r\n", len);
-		for (size_t i = 0; i < len; i++)
-			text_add(resp, word[i] != '|' ? word + i : "", 1);
-	}
-	text_put(resp, "\r\n");
-	return word + len + quoted;
-}
-
-struct reply *
-reply_of(const char *notation)
-{
-	struct redisReader *reader = NULL;
-	struct text resp = { 0 };
-	struct reply *reply;
-
-	(void)encode_value(&resp, notation + strspn(notation, " "));
-	reply = reply_parse(&reader, resp.data, resp.len);
-	reply_forget(&reader);
-	text_free(&resp);
-	assert_non_null(reply);
-	return reply;
 }
 
 #endif

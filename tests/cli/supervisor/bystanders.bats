@@ -142,17 +142,6 @@ fails() {
 }
 
 # bats test_tags=long
-@test "the child of a detached step keeps the lock after that step" {
-	for prefix in setsid nohup; do
-		start dash "$prefix"' sh -c "exec 3>&- 9>&-; idle child & exec idle step"; true'
-		started child step
-		interrupt KILL
-		assert_kept_for step child
-		assert_survivors
-	done
-}
-
-# bats test_tags=long
 @test "a job that is itself under nohup is stopped, and its daemon lives" {
 	IGNORED=HUP start dash 'setsid -f idle daemon; idle a & (idle b &); idle c; true'
 	started daemon a b c

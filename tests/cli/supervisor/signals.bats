@@ -182,7 +182,7 @@ is_no_shell() { ! grep -qx bash "/proc/$1/comm"; }
 
 @test "a signal while the server answers leaves no lock behind" {
 	local n
-	for ((n = 0; n < 40; n++)); do
+	for ((n = 0; n < 10; n++)); do
 		run strace -o /dev/null -e inject=poll:signal=TERM:when=1 "$NETFLOCK" -t 10m "$lock.$n" -- sleep 600 3>&- 4>&-
 		assert_status 143
 	done

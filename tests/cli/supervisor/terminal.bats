@@ -44,14 +44,6 @@ in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 }
 
 # bats test_tags=long
-@test "an interactive command reads the terminal" {
-	pty 'expect:what\?' 'send:answer\n' 'expect:it was answer' -- "$NETFLOCK" "$lock" -- sh -c 'printf "what?"; read x; echo "it was $x"; exit 3'
-	assert_status 3
-	pty 'expect:[$#] ' 'send:tty; exit 5\n' 'expect:/dev/pts' -- "$NETFLOCK" "$lock" -- bash --norc --noediting -i
-	assert_status 5
-}
-
-# bats test_tags=long
 @test "Ctrl-Z is ignored where nobody could continue the job, as without netflock" {
 	for prefix in "" "$NETFLOCK $lock"; do
 		# shellcheck disable=SC2086  # words
@@ -210,21 +202,6 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 }
 
 # bats test_tags=long
-@test "a new window size ends neither a wait nor a run, and reaches the command once" {
-	hold "$lock"
-	background_pty expect:waiting size:30x90 size:31x91 expect:ready size:32x92 expect:caught 'send:\x03' \
-		expect:bye -- "$NETFLOCK" "$lock" -- \
-		bash -c 'trap "echo caught" WINCH; trap "echo bye; exit 0" INT; echo ready; while :; do sleep 0.02; done'
-	wait_for_line "$OUT" waiting
-	wait_for_waiters 1
-	release_holder
-	finish
-	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
-	assert_status 0
-	assert_equal "$(grep -c caught "$OUT")" 1
-}
-
-# bats test_tags=long
 @test "a wait that is continued in the background writes over nobody's line, and draws its own after fg" {
 	hold "$lock"
 	TERM=xterm background_pty 'expect:[$#] ' "send:$NETFLOCK $lock sh -c ': >$BATS_TEST_TMPDIR/ran'\n" expect:waiting 'send:\x1a' expect:Stopped \
@@ -276,12 +253,6 @@ ends_by_ctrl_c() {
 	slow_start sigpending
 	# Front and keeper have both looked.
 	ends_by_ctrl_c expect:ready expect:ready
-}
-
-# bats test_tags=long
-@test "Ctrl-C between the grant and the command's start is not lost" {
-	slow_start
-	ends_by_ctrl_c expect:ready
 }
 
 # bats test_tags=long

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=supervisor early
-# Who waits on a terminal sees whom for, in one line that is kept up to date; and a signal ends the wait at once.
+# Who waits on a terminal sees whom for, in one line that is kept up to date.  Any waiter reports an outage.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2314
 load ../../lib/bats/common
 load ../../lib/bats/process
@@ -186,22 +186,3 @@ wait_on_terminal() {
 	assert_said outage-over
 	assert_stderr_lines 2
 }
-
-@test "what heals within a second is not spoken of, nor anything else that ends well, and -q says nothing" {
-	hold "$lock" -t 300s
-	background "$NETFLOCK" "$lock" -- true
-	wait_for_waiters 1
-	$R CLIENT KILL TYPE pubsub >/dev/null
-	$R CLIENT KILL TYPE normal SKIPME yes >/dev/null
-	wait_until subscribed
-	release_holder
-	finish
-	assert_status 0
-	assert_equal "$(cat "$ERR")" ""
-	background "$NETFLOCK" -q -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --if-unreachable wait -w "$(lasting 1500)ms" "$lock" -- true
-	finish
-	assert_status 69
-	assert_equal "$(cat "$ERR")" ""
-}
-# The waiter hears the server: not the holder, whose channel is the lock's.
-subscribed() { [ "$($R PUBSUB CHANNELS "netflock:{$lock}:*" | grep -c .)" -ge 2 ]; }

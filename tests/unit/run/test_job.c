@@ -14,6 +14,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "cmocka/clock.h"
 #include "lock/backend.h"
 #include "run/environment.h"
 #include "run/notify.h"
@@ -22,7 +23,6 @@
 #include "run/supervise/front.h"
 #include "run/testing.h"
 #include "run/workload/relay.h"
-#include "cmocka/clock.h"
 
 #define NOW MS(100000)
 #define RELAY 77

@@ -8,6 +8,7 @@
 
 #include <sys/socket.h>
 
+#include "cmocka/clock.h"
 #include "lock/backend.h"
 #include "run/neighbours.h"
 #include "run/session.h"
@@ -15,7 +16,6 @@
 #include "run/supervise/keeper.h"
 #include "run/supervise/printer.h"
 #include "run/transcript.h"
-#include "cmocka/clock.h"
 
 #define NOW MS(100000)
 #define WARM (NOW + PLAN_WARM_UP)

@@ -2,22 +2,17 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/time/duration.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 struct row {
 	const char *text;
 	int64_t ms;
 };
 
-static void
-durations_are_read_as_people_write_them(void **state)
+TEST(durations_are_read_as_people_write_them)
 {
 	static const struct row rows[] = {
 		{ "0", 0 },
@@ -50,6 +45,10 @@ durations_are_read_as_people_write_them(void **state)
 		{ "500 MS", 500 },
 		{ "500 milliseconds", 500 },
 		{ "1h 30m", 5400000 },
+		{ "1wk 1day 1hr 1min 1sec 1msec", 694861001 },
+		{ "2 wks, 2 days, and 2 msecs", 1382400002 },
+		{ "1 week AND 1 millisecond", 604800001 },
+		{ "1H 1Min", 3660000 },
 		{ "1 hour 30 minutes", 5400000 },
 		{ "1 hour, 30 minutes and 5 seconds", 5405000 },
 		{ "30\xc2\xa0s", 30000 },
@@ -72,13 +71,14 @@ durations_are_read_as_people_write_them(void **state)
 		{ "1.1s", 1100 },
 		{ "0.3s", 300 },
 		{ "4.35h", 15660000 },
+		{ "1.000000009w", 604800005 },
+		{ "104166d16h", DURATION_MAX_MS },
 		{ "104166d", INT64_C(8999942400000) },
 		{ "9000000000", DURATION_MAX_MS },
 		{ "9000000000000ms", DURATION_MAX_MS },
 	};
 	int64_t ms;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		ms = -1;
 		if (duration_parse(rows[i].text, &ms) != DURATION_OK ||
@@ -88,15 +88,13 @@ durations_are_read_as_people_write_them(void **state)
 	}
 }
 
-static void
-more_than_nothing_never_becomes_nothing(void **state)
+TEST(more_than_nothing_never_becomes_nothing)
 {
 	static const char *const texts[] = { "0.1ms", "0.0001s", "0.000001s",
 		"0.0000000001s", "0.00000000000000000000000001d", "0m0.0001s",
-		"1ms" };
+		"1ms", "0.0009" };
 	int64_t ms;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
 		ms = -1;
 		assert_int_equal(duration_parse(texts[i], &ms), DURATION_OK);
@@ -104,8 +102,7 @@ more_than_nothing_never_becomes_nothing(void **state)
 	}
 }
 
-static void
-what_is_no_duration_is_refused(void **state)
+TEST(what_is_no_duration_is_refused)
 {
 	static const char *const texts[] = { "", " ", "s", "ms", "5x", "5 M",
 		"5M", "5 months", "1 year", "1 000", "1 000 s", "1,5 h", "1h,5m",
@@ -115,7 +112,6 @@ what_is_no_duration_is_refused(void **state)
 		"1m1min", "1min1m", "1d1w", "5\xc2\xb5s", "1s ", "1s\n", "1s-1ms", "100000d4167d0h" };
 	int64_t ms;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
 		ms = 4711;
 		if (duration_parse(texts[i], &ms) != DURATION_SYNTAX ||
@@ -124,17 +120,15 @@ what_is_no_duration_is_refused(void **state)
 	}
 }
 
-static void
-too_long_a_duration_is_out_of_range_not_something_else(void **state)
+TEST(too_long_a_duration_is_out_of_range_not_something_else)
 {
 	static const char *const texts[] = { "9000000000.001", "9000000001",
 		"9000000000001ms", "104167d", "9223372036854775807",
 		"9223372036854775808ms", "18446744073709551616",
 		"99999999999999999999999999999999999999999d", "100000d100025h",
-		"104166d17h", "213503982335d" };
+		"104166d16h1ms", "104167d1ms", "213503982335d" };
 	int64_t ms;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
 		ms = 4711;
 		if (duration_parse(texts[i], &ms) != DURATION_RANGE ||
@@ -143,8 +137,7 @@ too_long_a_duration_is_out_of_range_not_something_else(void **state)
 	}
 }
 
-static void
-durations_are_written_with_two_units_at_most(void **state)
+TEST(durations_are_written_with_two_units_at_most)
 {
 	static const struct row rows[] = {
 		{ "0s", -5 },
@@ -154,16 +147,21 @@ durations_are_written_with_two_units_at_most(void **state)
 		{ "999ms", 999 },
 		{ "1s", 1000 },
 		{ "1.5s", 1500 },
+		{ "1.05s", 1050 },
 		{ "1.001s", 1001 },
 		{ "9.999s", 9999 },
 		{ "10s", 10000 },
+		{ "10s", 10001 },
 		{ "59s", 59999 },
 		{ "1m", 60000 },
 		{ "1m", 60999 },
+		{ "1m1s", 61000 },
 		{ "3m12s", 192000 },
 		{ "1h", 3600000 },
 		{ "1h", 3659999 },
 		{ "1h1m", 3660000 },
+		{ "23h59m", 86399999 },
+		{ "1d", 86400000 },
 		{ "2d4h", 187200000 },
 		{ "2d", 172800000 + 3599999 },
 		/* Weeks are read, not written. */
@@ -173,20 +171,17 @@ durations_are_written_with_two_units_at_most(void **state)
 	};
 	char text[24];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
 		assert_string_equal(
 		    duration_format(text, sizeof(text), rows[i].ms),
 		    rows[i].text);
 }
 
-static void
-what_is_written_can_be_read_again(void **state)
+TEST(what_is_written_can_be_read_again)
 {
 	char text[24], again[24];
 	int64_t ms, parsed;
 
-	(void)state;
 	for (ms = 1; ms < DURATION_MAX_MS / 3; ms = ms * 3 + 7) {
 		duration_format(text, sizeof(text), ms);
 		assert_int_equal(duration_parse(text, &parsed), DURATION_OK);
@@ -196,12 +191,10 @@ what_is_written_can_be_read_again(void **state)
 	}
 }
 
-static void
-a_small_buffer_is_never_overrun(void **state)
+TEST(a_small_buffer_is_never_overrun)
 {
 	char text[8];
 
-	(void)state;
 	for (size_t size = 0; size <= 6; size++) {
 		for (int64_t ms = 1; ms < 1000000000; ms = ms * 7 + 3) {
 			memset(text, '#', sizeof(text));
@@ -211,76 +204,4 @@ a_small_buffer_is_never_overrun(void **state)
 	}
 }
 
-static void
-check_read(const char *text, int64_t want)
-{
-	int64_t ms = -1;
-
-	assert_int_equal(duration_parse(text, &ms), DURATION_OK);
-	assert_int_equal(ms, want);
-}
-
-static void
-every_unit_has_its_short_and_its_long_spelling(void **state)
-{
-	(void)state;
-	check_read("1wk 1day 1hr 1min 1sec 1msec", 694861001);
-	check_read("2 wks, 2 days, and 2 msecs", 1382400002);
-	check_read("1 week AND 1 millisecond", 604800001);
-	check_read("1H 1Min", 3660000);
-}
-
-static void
-fractions_and_sums_are_exact_up_to_the_limit(void **state)
-{
-	int64_t ms;
-
-	(void)state;
-	check_read("1.000000009w", 604800005);
-	check_read("0.0009", 1);
-	check_read("104166d16h", DURATION_MAX_MS);
-	assert_int_equal(duration_parse("104166d16h1ms", &ms), DURATION_RANGE);
-	assert_int_equal(duration_parse("104167d1ms", &ms), DURATION_RANGE);
-}
-
-static void
-only_seconds_below_ten_are_written_with_a_fraction(void **state)
-{
-	static const struct row rows[] = {
-		{ .ms = 1050, .text = "1.05s" },
-		{ .ms = 1250, .text = "1.25s" },
-		{ .ms = 10001, .text = "10s" },
-		{ .ms = 61000, .text = "1m1s" },
-		{ .ms = 86399999, .text = "23h59m" },
-		{ .ms = 86400000, .text = "1d" },
-	};
-	char text[24];
-
-	(void)state;
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-		assert_string_equal(
-		    duration_format(text, sizeof(text), rows[i].ms),
-		    rows[i].text);
-}
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(durations_are_read_as_people_write_them),
-		cmocka_unit_test(more_than_nothing_never_becomes_nothing),
-		cmocka_unit_test(what_is_no_duration_is_refused),
-		cmocka_unit_test(
-		    too_long_a_duration_is_out_of_range_not_something_else),
-		cmocka_unit_test(durations_are_written_with_two_units_at_most),
-		cmocka_unit_test(what_is_written_can_be_read_again),
-		cmocka_unit_test(a_small_buffer_is_never_overrun),
-		cmocka_unit_test(
-		    every_unit_has_its_short_and_its_long_spelling),
-		cmocka_unit_test(fractions_and_sums_are_exact_up_to_the_limit),
-		cmocka_unit_test(
-		    only_seconds_below_ten_are_written_with_a_fraction),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

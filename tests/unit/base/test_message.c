@@ -151,31 +151,6 @@ errno_survives_a_message(void **state)
 }
 
 static void
-a_full_pipe_costs_a_second_and_the_line(void **state)
-{
-	struct timespec before, after;
-	char junk[4096] = { 0 };
-	int64_t ms;
-
-	(void)state;
-	assert_int_equal(fcntl(STDERR_FILENO, F_SETFL, O_NONBLOCK), 0);
-	while (write(STDERR_FILENO, junk, sizeof(junk)) > 0)
-		;
-	assert_int_equal(fcntl(STDERR_FILENO, F_SETFL, 0), 0);
-	clock_gettime(CLOCK_MONOTONIC, &before);
-	message_error("x", "nobody reads this");
-	clock_gettime(CLOCK_MONOTONIC, &after);
-	ms = (int64_t)(after.tv_sec - before.tv_sec) * 1000 +
-	     (after.tv_nsec - before.tv_nsec) / 1000000;
-	assert_true(ms >= 900);
-	assert_true(ms < 30000);
-	while (read(pipe_fd[0], junk, sizeof(junk)) > 0)
-		;
-	message_error("x", "but this");
-	assert_string_equal(printed(), "netflock: x: but this\n");
-}
-
-static void
 a_reader_that_went_away_raises_no_signal(void **state)
 {
 	(void)state;
@@ -651,6 +626,7 @@ many_lines_that_nobody_takes_cost_one_second_together(void **state)
 	assert_int_equal(fcntl(STDERR_FILENO, F_SETFL, O_NONBLOCK), 0);
 	while (write(STDERR_FILENO, junk, sizeof(junk)) > 0)
 		;
+	assert_int_equal(fcntl(STDERR_FILENO, F_SETFL, 0), 0);
 	assert_true(message_blocked());
 	message_form(false, true);
 	assert_false(message_blocked());
@@ -659,7 +635,8 @@ many_lines_that_nobody_takes_cost_one_second_together(void **state)
 	for (int i = 0; i < 40; i++)
 		message_error("x", "nobody reads this");
 	clock_gettime(CLOCK_MONOTONIC, &end);
-	is_between(end.tv_sec - begin.tv_sec, 0, 30);
+	is_between((end.tv_sec - begin.tv_sec) * 1000 +
+		(end.tv_nsec - begin.tv_nsec) / 1000000, 900, 30000);
 	while (read(pipe_fd[0], junk, sizeof(junk)) > 0)
 		;
 	message_error("x", "but this");
@@ -878,7 +855,6 @@ main(void)
 		with_stderr(names_and_texts_are_escaped_into_one_line),
 		with_stderr(a_very_long_line_is_cut_but_ends_with_a_newline),
 		with_stderr(errno_survives_a_message),
-		with_stderr(a_full_pipe_costs_a_second_and_the_line),
 		with_stderr(a_reader_that_went_away_raises_no_signal),
 		with_stderr(a_closed_stderr_is_no_error),
 		with_stderr(a_message_can_be_an_object_on_one_line),

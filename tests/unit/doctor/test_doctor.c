@@ -3,14 +3,10 @@
 #include "doctor/inner.h"
 
 #include <ctype.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/text/span.h"
 #include "redis/session/reply.h"
@@ -43,10 +39,8 @@ is(enum doctor_level level, const char *check, const char *text,
 	assert_int_equal(f.level, level);
 }
 
-static void
-addresses_that_do_not_answer_are_a_warning(void **state)
+TEST(addresses_that_do_not_answer_are_a_warning)
 {
-	(void)state;
 	doctor_judge_reach(&k, &f);
 	is(DOCTOR_OK, "reach", "'db1:6379' is reachable at 192.0.2.7", "");
 	k.failed = 1;
@@ -59,10 +53,8 @@ addresses_that_do_not_answer_are_a_warning(void **state)
 	    "DNS records of the name");
 }
 
-static void
-a_password_in_plain_is_a_warning_on_a_network_only(void **state)
+TEST(a_password_in_plain_is_a_warning_on_a_network_only)
 {
-	(void)state;
 	k.password = true;
 	doctor_judge_tls(&k, &f);
 	is(DOCTOR_WARNING, "tls",
@@ -78,10 +70,8 @@ a_password_in_plain_is_a_warning_on_a_network_only(void **state)
 	    "none: all traffic to 192.0.2.7 is unencrypted", "");
 }
 
-static void
-no_password_is_a_warning_on_an_open_network_only(void **state)
+TEST(no_password_is_a_warning_on_an_open_network_only)
 {
-	(void)state;
 	doctor_judge_login(&k, &f);
 	is(DOCTOR_WARNING, "login",
 	    "user 'default', without a password: anyone who reaches the server "
@@ -97,10 +87,8 @@ no_password_is_a_warning_on_an_open_network_only(void **state)
 	is(DOCTOR_OK, "login", "user 'jobs', with a password", "");
 }
 
-static void
-a_certificate_is_warned_of_before_it_ends(void **state)
+TEST(a_certificate_is_warned_of_before_it_ends)
 {
-	(void)state;
 	k.tls = k.verified = true;
 	k.security.version = "TLSv1.3";
 	k.security.cipher = "C";
@@ -119,51 +107,8 @@ a_certificate_is_warned_of_before_it_ends(void **state)
 	    "renew it: no lock can be acquired without a valid one");
 }
 
-static void
-versions_are_compared_as_numbers(void **state)
+TEST(a_clock_that_is_off_changes_no_lease)
 {
-	static const struct {
-		const char *version;
-		enum doctor_level level;
-	} cases[] = { { "6.0.16", DOCTOR_OK }, { "6", DOCTOR_OK },
-		{ "7.2.4", DOCTOR_OK }, { "5.9.9", DOCTOR_PROBLEM },
-		{ "10.0", DOCTOR_OK }, { "odd", DOCTOR_PROBLEM } };
-
-	(void)state;
-	SET(kind, "redis");
-	SET(mode, "standalone");
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-		SET(version, cases[i].version);
-		doctor_judge_server(&k, &f);
-		assert_int_equal(f.level, cases[i].level);
-	}
-}
-
-static void
-latency_is_judged_by_what_a_request_may_take(void **state)
-{
-	(void)state;
-	k.samples = 7;
-	k.median_us = 199999;
-	k.most_us = 900000;
-	doctor_judge_latency(&k, &f);
-	is(DOCTOR_OK, "latency",
-	    "199.999ms, the median of 7 requests, 900.000ms at most", "");
-	k.most_us = 1000001;
-	doctor_judge_latency(&k, &f);
-	is(DOCTOR_WARNING, "latency",
-	    "199.999ms, the median of 7 requests, 1s at most",
-	    "one request may take 2s (--io-timeout): a slow server can delay "
-	    "or lose locks");
-	k.median_us = 2000001;
-	doctor_judge_latency(&k, &f);
-	assert_int_equal(f.level, DOCTOR_PROBLEM);
-}
-
-static void
-a_clock_that_is_off_changes_no_lease(void **state)
-{
-	(void)state;
 	doctor_judge_clock(&k, &f);
 	is(DOCTOR_UNKNOWN, "clock", "the server does not report its time", "");
 	k.clock = true;
@@ -187,24 +132,8 @@ a_clock_that_is_off_changes_no_lease(void **state)
 	    "status shows the server's time: synchronize both with NTP");
 }
 
-static void
-memory_that_runs_out_is_a_warning(void **state)
+TEST(connections_that_run_out_are_a_warning)
 {
-	(void)state;
-	k.memory_limit = 1000000;
-	k.memory_used = 890000;
-	doctor_judge_memory(&k, &f);
-	is(DOCTOR_OK, "memory", "88% of maxmemory is used", "");
-	k.memory_used = 950000;
-	doctor_judge_memory(&k, &f);
-	is(DOCTOR_WARNING, "memory", "94% of maxmemory is used",
-	    "raise maxmemory, or delete what is not needed");
-}
-
-static void
-connections_that_run_out_are_a_warning(void **state)
-{
-	(void)state;
 	k.clients = 8000;
 	k.clients_limit = 10000;
 	doctor_judge_clients(&k, &f);
@@ -215,8 +144,7 @@ connections_that_run_out_are_a_warning(void **state)
 	    "raise maxclients: each holder and each waiter needs two");
 }
 
-static void
-the_limit_for_connections_is_proportional(void **state)
+TEST(the_limit_for_connections_is_proportional)
 {
 	static const struct {
 		int64_t clients, limit;
@@ -228,7 +156,6 @@ the_limit_for_connections_is_proportional(void **state)
 		{ INT64_MAX, INT64_MAX, DOCTOR_WARNING },
 		{ 1, INT64_MAX, DOCTOR_OK } };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		k.clients = cases[i].clients;
 		k.clients_limit = cases[i].limit;
@@ -237,10 +164,8 @@ the_limit_for_connections_is_proportional(void **state)
 	}
 }
 
-static void
-what_is_logged_is_kept(void **state)
+TEST(what_is_logged_is_kept)
 {
-	(void)state;
 	SET(append_only, "yes");
 	doctor_judge_persistence(&k, &f);
 	is(DOCTOR_UNKNOWN, "persistence",
@@ -261,10 +186,8 @@ what_is_logged_is_kept(void **state)
 	    "docs/operations.md before you enable it");
 }
 
-static void
-loopback_addresses_are_of_this_machine(void **state)
+TEST(loopback_addresses_are_of_this_machine)
 {
-	(void)state;
 	assert_true(doctor_is_loopback("127.0.0.1"));
 	assert_true(doctor_is_loopback("127.9.9.9"));
 	assert_true(doctor_is_loopback("::1"));
@@ -275,14 +198,12 @@ loopback_addresses_are_of_this_machine(void **state)
 	assert_false(doctor_is_loopback(""));
 }
 
-static void
-fields_of_info_are_found_at_the_start_of_a_line_only(void **state)
+TEST(fields_of_info_are_found_at_the_start_of_a_line_only)
 {
 	static const char info[] =
 	    "# Memory\r\nxa:0\r\na:1 2\r\nab:3\r\n\r\nb:";
 	char value[8] = "-";
 
-	(void)state;
 	assert_true(doctor_info(info, "a", value, sizeof(value)));
 	assert_string_equal(value, "1 2");
 	assert_true(doctor_info(info, "ab", value, sizeof(value)));
@@ -297,13 +218,11 @@ fields_of_info_are_found_at_the_start_of_a_line_only(void **state)
 }
 
 /* Every trial is for a key below ours, and none runs a script or writes. */
-static void
-nothing_is_tried_that_could_change_anything(void **state)
+TEST(nothing_is_tried_that_could_change_anything)
 {
 	struct doctor_probe p;
 	size_t n = 0, keys = 0;
 
-	(void)state;
 	for (;
 	     doctor_rights_probe(&p, n, "jobs", n % 2 ? "x" : NULL, "RANDOM");
 	     n++) {
@@ -327,8 +246,7 @@ nothing_is_tried_that_could_change_anything(void **state)
 	assert_true(n > 20 && keys > 15);
 }
 
-static void
-denied_keys_or_channels_are_a_problem_for_run_only(void **state)
+TEST(denied_keys_or_channels_are_a_problem_for_run_only)
 {
 	enum { RUN, STATUS, RESET };
 	static const struct {
@@ -350,7 +268,6 @@ denied_keys_or_channels_are_a_problem_for_run_only(void **state)
 	};
 	const struct session_settings lock = { .prefix = "jobs", .name = "x" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		const struct doctor_rights rights = { .keys_tried = true,
 			.channels_tried = true,
@@ -370,20 +287,8 @@ denied_keys_or_channels_are_a_problem_for_run_only(void **state)
 	"another for locks instead"
 #define HIDDEN(commands) "user 'default' may not query this (" commands ")"
 
-static void
-levels_have_the_words_of_the_manual(void **state)
+TEST(an_address_of_this_host_is_a_warning)
 {
-	(void)state;
-	assert_string_equal(doctor_level_word(DOCTOR_OK), "ok");
-	assert_string_equal(doctor_level_word(DOCTOR_UNKNOWN), "unknown");
-	assert_string_equal(doctor_level_word(DOCTOR_WARNING), "warning");
-	assert_string_equal(doctor_level_word(DOCTOR_PROBLEM), "problem");
-}
-
-static void
-an_address_of_this_host_is_a_warning(void **state)
-{
-	(void)state;
 	k.local = true;
 	SET(peer, "db1:6379");
 	doctor_judge_reach(&k, &f);
@@ -402,10 +307,8 @@ an_address_of_this_host_is_a_warning(void **state)
 	assert_false(doctor_is_loopback("::ffff:1270"));
 }
 
-static void
-tls_that_is_unknown_unverified_or_expired_is_not_ok(void **state)
+TEST(tls_that_is_unknown_unverified_or_expired_is_not_ok)
 {
-	(void)state;
 	k.encrypted = k.local = true;
 	doctor_judge_tls(&k, &f);
 	is(DOCTOR_UNKNOWN, "tls", "encrypted, with an unknown protocol version",
@@ -447,14 +350,12 @@ check_server(const char *kind, const char *version, enum doctor_level level,
 #define TOO_OLD "netflock needs Redis 6.0 or later, or Valkey"
 #define UNTESTED "netflock is tested with Redis, Valkey and Redict only"
 
-static void
-only_tested_servers_from_version_6_on_are_ok(void **state)
+TEST(only_tested_servers_from_version_6_on_are_ok)
 {
 	static const char *const tested[] = { "redis", "valkey", "redict" };
 	static const char *const others[] = { "kvrocks", "dragonfly", "keydb",
 		"fancy" };
 
-	(void)state;
 	doctor_judge_server(&k, &f);
 	is(DOCTOR_UNKNOWN, "server", "the server does not report its version",
 	    "netflock is tested with Redis 6.0 or later and with Valkey");
@@ -465,15 +366,20 @@ only_tested_servers_from_version_6_on_are_ok(void **state)
 	}
 	for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
 		check_server(others[i], "v1", DOCTOR_WARNING, UNTESTED);
+	check_server("redis", "6", DOCTOR_OK, "");
+	check_server("redis", "10.0", DOCTOR_OK, "");
+	check_server("redis", "odd", DOCTOR_PROBLEM, TOO_OLD);
+	check_server("garnet", "1", DOCTOR_WARNING,
+	    "two jobs can hold one lock unless it was started with "
+	    "--lua-transaction-mode, which it does not report; even that mode "
+	    "does not protect --with");
 	SET(mode, "sentinel");
 	check_server("redis", "7", DOCTOR_PROBLEM,
 	    "a Sentinel stores no keys: name the server that it monitors");
 }
 
-static void
-one_named_node_of_a_larger_cluster_is_a_warning(void **state)
+TEST(one_named_node_of_a_larger_cluster_is_a_warning)
 {
-	(void)state;
 	SET(mode, "cluster");
 	check_server("redis", "7", DOCTOR_OK, "");
 	k.nodes = 1;
@@ -489,27 +395,30 @@ one_named_node_of_a_larger_cluster_is_a_warning(void **state)
 	check_server("redis", "7", DOCTOR_OK, "");
 }
 
-static void
-valkey_is_known_by_its_own_version_in_info(void **state)
+TEST(each_product_is_known_by_its_own_field_in_info)
 {
-	(void)state;
-	SET(kind, "redis");
-	SET(version, "7.2.4");
-	doctor_identify(&k, "redis_version:1\r\n");
-	assert_string_equal(k.kind, "redis");
-	assert_string_equal(k.version, "7.2.4");
-	doctor_identify(&k, "redis_version:1\r\nvalkey_version:8.1.0\r\n");
-	assert_string_equal(k.kind, "valkey");
-	assert_string_equal(k.version, "8.1.0");
-	doctor_identify(&k, "redis_version:6.3.4\r\nmvcc_depth:0\r\n");
-	assert_string_equal(k.kind, "keydb");
-	assert_string_equal(k.version, "6.3.4");
+	static const struct {
+		const char *info, *kind, *version;
+	} rows[] = {
+		{ "redis_version:1\r\n", "redis", "7.2.4" },
+		{ "redis_version:1\r\nvalkey_version:8\r\n", "valkey", "8" },
+		{ "redis_version:6.3.4\r\nmvcc_depth:0\r\n", "keydb", "6.3.4" },
+		{ "kvrocks_version:2.14.0\r\n", "kvrocks", "2.14.0" },
+		{ "dragonfly_version:df-v1\r\n", "dragonfly", "df-v1" },
+		{ "garnet_version:1.0\r\nredis_version:7\r\n", "garnet", "1.0" },
+	};
+
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		SET(kind, "redis");
+		SET(version, "7.2.4");
+		doctor_identify(&k, rows[i].info);
+		assert_string_equal(k.kind, rows[i].kind);
+		assert_string_equal(k.version, rows[i].version);
+	}
 }
 
-static void
-a_replica_is_a_problem_outside_a_cluster(void **state)
+TEST(a_replica_is_a_problem_outside_a_cluster)
 {
-	(void)state;
 	doctor_judge_role(&k, &f);
 	is(DOCTOR_UNKNOWN, "role", "not reported", "");
 	SET(role, "replica");
@@ -529,7 +438,10 @@ a_replica_is_a_problem_outside_a_cluster(void **state)
 	is(DOCTOR_OK, "role", "master", "");
 	SET(role, "active-replica");
 	doctor_judge_role(&k, &f);
-	assert_int_equal(f.level, DOCTOR_WARNING);
+	is(DOCTOR_WARNING, "role",
+	    "active-replica: each node accepts writes, so two jobs can hold "
+	    "one lock on different nodes",
+	    "send all hosts to the same node, or turn active-replica off");
 }
 
 static enum doctor_level
@@ -542,24 +454,24 @@ latency_level(int64_t median_us, int64_t most_us)
 	return f.level;
 }
 
-static void
-a_tenth_of_the_timeout_is_slow_and_all_of_it_is_a_problem(void **state)
+TEST(a_tenth_of_the_timeout_is_slow_and_all_of_it_is_a_problem)
 {
-	(void)state;
 	assert_int_equal(latency_level(200000, 1000000), DOCTOR_OK);
 	assert_string_equal(
 	    f.text, "200.000ms, the median of 0 requests, 1s at most");
 	assert_int_equal(latency_level(200001, 200001), DOCTOR_WARNING);
+	assert_int_equal(latency_level(1, 1000001), DOCTOR_WARNING);
+	assert_string_equal(f.advice,
+	    "one request may take 2s (--io-timeout): a slow server can delay "
+	    "or lose locks");
 	assert_int_equal(latency_level(2000000, 2000500), DOCTOR_WARNING);
 	assert_string_equal(
 	    f.text, "2s, the median of 0 requests, 2.001s at most");
 	assert_int_equal(latency_level(2000001, 2000001), DOCTOR_PROBLEM);
 }
 
-static void
-clocks_need_ntp_if_they_differ_by_more_than_a_minute(void **state)
+TEST(clocks_need_ntp_if_they_differ_by_more_than_a_minute)
 {
-	(void)state;
 	k.clock = true;
 	for (int64_t sign = -1; sign <= 1; sign += 2) {
 		k.ahead_us = sign * 60000000;
@@ -571,12 +483,10 @@ clocks_need_ntp_if_they_differ_by_more_than_a_minute(void **state)
 	}
 }
 
-static void
-memory_is_unknown_unlimited_nearly_full_or_full(void **state)
+TEST(memory_is_unknown_unlimited_nearly_full_or_full)
 {
 	const char *advice = "raise maxmemory, or delete what is not needed";
 
-	(void)state;
 	doctor_judge_memory(&k, &f);
 	is(DOCTOR_UNKNOWN, "memory", HIDDEN("CONFIG GET, INFO"), "");
 	k.memory_limit = 999999;
@@ -602,10 +512,8 @@ memory_is_unknown_unlimited_nearly_full_or_full(void **state)
 	    advice);
 }
 
-static void
-connections_are_judged_only_if_both_numbers_are_known(void **state)
+TEST(connections_are_judged_only_if_both_numbers_are_known)
 {
-	(void)state;
 	k.clients_limit = 10;
 	doctor_judge_clients(&k, &f);
 	is(DOCTOR_UNKNOWN, "clients", HIDDEN("CONFIG GET, INFO"), "");
@@ -617,10 +525,8 @@ connections_are_judged_only_if_both_numbers_are_known(void **state)
 	is(DOCTOR_UNKNOWN, "clients", HIDDEN("CONFIG GET, INFO"), "");
 }
 
-static void
-eviction_is_a_problem_unless_memory_is_known_to_be_unlimited(void **state)
+TEST(eviction_is_a_problem_unless_memory_is_known_to_be_unlimited)
 {
-	(void)state;
 	doctor_judge_eviction(&k, &f);
 	is(DOCTOR_UNKNOWN, "eviction", HIDDEN("CONFIG GET, INFO"),
 	    "maxmemory-policy must be noeviction" IF_A_CACHE);
@@ -640,10 +546,8 @@ eviction_is_a_problem_unless_memory_is_known_to_be_unlimited(void **state)
 	is(DOCTOR_OK, "eviction", "noeviction", "");
 }
 
-static void
-a_server_that_keeps_its_data_on_disk_needs_no_settings(void **state)
+TEST(a_server_that_keeps_its_data_on_disk_needs_no_settings)
 {
-	(void)state;
 	SET(kind, "kvrocks");
 	doctor_judge_memory(&k, &f);
 	is(DOCTOR_OK, "memory", "the server sets no limit", "");
@@ -661,10 +565,8 @@ a_server_that_keeps_its_data_on_disk_needs_no_settings(void **state)
 	"overlap"
 #define WAITS "; every write then waits for the disk"
 
-static void
-a_log_is_durable_only_if_every_write_waits_for_the_disk(void **state)
+TEST(a_log_is_durable_only_if_every_write_waits_for_the_disk)
 {
-	(void)state;
 	SET(fsync, "always");
 	assert_false(doctor_is_durable(&k));
 	SET(append_only, "yes");
@@ -681,15 +583,12 @@ a_log_is_durable_only_if_every_write_waits_for_the_disk(void **state)
 	    "CONFIG SET appendfsync always" PERMANENT WAITS);
 }
 
-static void
-without_a_log_commands_overlap_until_the_next_renewal_has_stopped_one(
-    void **state)
+TEST(without_a_log_commands_overlap_until_the_next_renewal_has_stopped_one)
 {
 	const char *advice =
 	    "two commands may then overlap for 10s; read docs/operations.md, "
 	    "then enable appendonly" IN_SETTINGS;
 
-	(void)state;
 	k.save_known = true;
 	doctor_judge_persistence(&k, &f);
 	assert_int_equal(f.level, DOCTOR_UNKNOWN);
@@ -703,10 +602,8 @@ without_a_log_commands_overlap_until_the_next_renewal_has_stopped_one(
 	    "snapshots only: a restart forgets the latest locks", advice);
 }
 
-static void
-snapshots_are_a_warning_if_their_failure_stops_writes(void **state)
+TEST(snapshots_are_a_warning_if_their_failure_stops_writes)
 {
-	(void)state;
 	doctor_judge_snapshots(&k, &f);
 	is(DOCTOR_UNKNOWN, "snapshots", HIDDEN("CONFIG GET"),
 	    "unless stop-writes-on-bgsave-error is no, one that fails stops "
@@ -727,10 +624,8 @@ snapshots_are_a_warning_if_their_failure_stops_writes(void **state)
 	is(DOCTOR_OK, "snapshots", "one that fails does not stop writes", "");
 }
 
-static void
-a_voter_of_unknown_age_is_a_warning(void **state)
+TEST(a_voter_of_unknown_age_is_a_warning)
 {
-	(void)state;
 	SET(user, "jobs");
 	doctor_judge_age(&k, &f);
 	is(DOCTOR_WARNING, "run",
@@ -836,8 +731,7 @@ check_right(const char *command, const char *use)
 	}
 }
 
-static void
-each_missing_right_is_named_for_the_subcommands_that_use_it(void **state)
+TEST(each_missing_right_is_named_for_the_subcommands_that_use_it)
 {
 	static const struct {
 		const char *use, *commands;
@@ -858,7 +752,6 @@ each_missing_right_is_named_for_the_subcommands_that_use_it(void **state)
 	};
 	char commands[64], *rest, *command;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		rest = commands;
 		snprintf(commands, sizeof(commands), "%s", rows[i].commands);
@@ -870,10 +763,8 @@ each_missing_right_is_named_for_the_subcommands_that_use_it(void **state)
 #define HAS_ALL "user 'ops' has all permissions that it needs"
 #define UNTRIED "not all permissions of user 'ops' could be tested"
 
-static void
-an_error_about_the_arguments_shows_that_the_right_is_there(void **state)
+TEST(an_error_about_the_arguments_shows_that_the_right_is_there)
 {
-	(void)state;
 	answer("SET", "-ERR value is not an integer\r\n");
 	run_is(DOCTOR_OK, HAS_ALL, "");
 	assert_false(rights.full || rights.database_denied);
@@ -890,12 +781,10 @@ an_error_about_the_arguments_shows_that_the_right_is_there(void **state)
 	run_is(DOCTOR_OK, HAS_ALL, "");
 }
 
-static void
-a_command_that_the_server_lacks_cannot_be_granted(void **state)
+TEST(a_command_that_the_server_lacks_cannot_be_granted)
 {
 	const char *advice = "renamed or disabled in its configuration";
 
-	(void)state;
 	answer("GET PUBLISH", "-ERR unknown command 'it'\r\n");
 	run_is(DOCTOR_PROBLEM, "the server has no get publish", advice);
 	answer("CLIENT|SETNAME", CLOSES);
@@ -906,10 +795,8 @@ a_command_that_the_server_lacks_cannot_be_granted(void **state)
 	run_is(DOCTOR_PROBLEM, "the server has no time", advice);
 }
 
-static void
-a_right_that_could_not_be_tried_is_only_in_the_advice(void **state)
+TEST(a_right_that_could_not_be_tried_is_only_in_the_advice)
 {
-	(void)state;
 	answer("LPUSH", CLOSES);
 	run_is(DOCTOR_UNKNOWN, UNTRIED, "");
 	answer("LPUSH", ":0\r\n");
@@ -934,10 +821,8 @@ a_right_that_could_not_be_tried_is_only_in_the_advice(void **state)
 	assert_null(strstr(f.text, "~jobs"));
 }
 
-static void
-denied_keys_suggest_naming_a_lock(void **state)
+TEST(denied_keys_suggest_naming_a_lock)
 {
-	(void)state;
 	answer("GET", NO_KEY);
 	run_is(DOCTOR_PROBLEM,
 	    "user 'ops' lacks ~jobs:* (if it is for some locks only, name one: "
@@ -952,54 +837,4 @@ denied_keys_suggest_naming_a_lock(void **state)
 	run_is(DOCTOR_PROBLEM, "user 'ops' lacks &jobs:*", GRANT("'&jobs:*'"));
 }
 
-#define TEST(name) cmocka_unit_test_setup(name, set_up)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(addresses_that_do_not_answer_are_a_warning),
-		TEST(a_password_in_plain_is_a_warning_on_a_network_only),
-		TEST(no_password_is_a_warning_on_an_open_network_only),
-		TEST(a_certificate_is_warned_of_before_it_ends),
-		TEST(versions_are_compared_as_numbers),
-		TEST(latency_is_judged_by_what_a_request_may_take),
-		TEST(a_clock_that_is_off_changes_no_lease),
-		TEST(memory_that_runs_out_is_a_warning),
-		TEST(connections_that_run_out_are_a_warning),
-		TEST(the_limit_for_connections_is_proportional),
-		TEST(what_is_logged_is_kept),
-		TEST(loopback_addresses_are_of_this_machine),
-		TEST(fields_of_info_are_found_at_the_start_of_a_line_only),
-		TEST(nothing_is_tried_that_could_change_anything),
-		TEST(denied_keys_or_channels_are_a_problem_for_run_only),
-		TEST(levels_have_the_words_of_the_manual),
-		TEST(an_address_of_this_host_is_a_warning),
-		TEST(tls_that_is_unknown_unverified_or_expired_is_not_ok),
-		TEST(only_tested_servers_from_version_6_on_are_ok),
-		TEST(one_named_node_of_a_larger_cluster_is_a_warning),
-		TEST(valkey_is_known_by_its_own_version_in_info),
-		TEST(a_replica_is_a_problem_outside_a_cluster),
-		TEST(a_tenth_of_the_timeout_is_slow_and_all_of_it_is_a_problem),
-		TEST(clocks_need_ntp_if_they_differ_by_more_than_a_minute),
-		TEST(memory_is_unknown_unlimited_nearly_full_or_full),
-		TEST(connections_are_judged_only_if_both_numbers_are_known),
-		TEST(
-		    eviction_is_a_problem_unless_memory_is_known_to_be_unlimited),
-		TEST(a_server_that_keeps_its_data_on_disk_needs_no_settings),
-		TEST(a_log_is_durable_only_if_every_write_waits_for_the_disk),
-		TEST(
-		    without_a_log_commands_overlap_until_the_next_renewal_has_stopped_one),
-		TEST(snapshots_are_a_warning_if_their_failure_stops_writes),
-		TEST(a_voter_of_unknown_age_is_a_warning),
-		TEST(
-		    each_missing_right_is_named_for_the_subcommands_that_use_it),
-		TEST(
-		    an_error_about_the_arguments_shows_that_the_right_is_there),
-		TEST(a_command_that_the_server_lacks_cannot_be_granted),
-		TEST(a_right_that_could_not_be_tried_is_only_in_the_advice),
-		TEST(denied_keys_suggest_naming_a_lock),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = set_up)

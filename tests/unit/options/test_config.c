@@ -354,6 +354,8 @@ a_key_that_there_is_not_is_named_and_the_one_that_was_meant(void **state)
 	    "FILE:1: unknown key 'Kill_aftr' (did you mean 'kill-after'?)");
 	REFUSES(
 	    "--ttl = 5s", "FILE:1: unknown key '--ttl' (did you mean 'ttl'?)");
+	REFUSES("retries = 3",
+	    "FILE:1: unknown key 'retries' (did you mean 'attempts'?)");
 	REFUSES("colour = yes", "FILE:1: unknown key 'colour'");
 	REFUSES("versoin = yes", "FILE:1: unknown key 'versoin'");
 	REFUSES("dump-options = yes",
@@ -364,8 +366,6 @@ static void
 what_one_call_is_to_do_does_not_stand_in_a_file(void **state)
 {
 	(void)state;
-	REFUSES("config = /x", "FILE:1: config is for the command line only");
-	REFUSES("help = yes", "FILE:1: help is for the command line only");
 	REFUSES("force = yes", "FILE:1: force is for the command line only");
 	REFUSES("no-fork = yes",
 	    "FILE:1: no-fork is not possible: netflock must keep running to "

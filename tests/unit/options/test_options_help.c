@@ -198,6 +198,8 @@ describe_page(struct text *out)
 
 static const struct call pages[] = {
 	{ .line = "--help", .result = OVERVIEW },
+	{ .line = "help", .result = OVERVIEW },
+	{ .line = "--help nightly backup", .result = OVERVIEW },
 	{ .line = "-V -h --dump-options", .result = OVERVIEW },
 	{ .line = "help run",
 	    .result = RUN_HEAD SHOWN_REQUEST
@@ -436,6 +438,19 @@ static const struct {
 	{ .line = "help held",
 	    .text = "\n      --fence                 print the fence "
 		    "number\n" },
+	{ .line = "help run",
+	    .text = " the lease, renewed automatically (default: 30s)\n" },
+	{ .line = "help acquire",
+	    .text = " how long it is held (with --pid, default: 30s)\n" },
+	{ .line = "help acquire",
+	    .text = " the token, instead of a random one\n" },
+	{ .line = "help renew",
+	    .text = " the new lease; without it, as long as before\n" },
+	{ .line = "help reset",
+	    .text = " take it from the holder with this token only\n" },
+	{ .line = "help --crontab",
+	    .text = "\nThe manual: man netflock-crontab\n" },
+	{ .line = "help ttl", .text = "\nIn acquire:\n" },
 	{ .line = "help reset",
 	    .text = "\n   75  a lock was still held when --wait "
 		    "expired\n" },

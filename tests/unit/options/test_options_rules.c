@@ -140,6 +140,18 @@ static const struct call contradictions[] = {
 	    .line = "doctor",
 	    .status = 78,
 	    .said = "conf:1: --slots 2 and --exclusive" EXCLUDE },
+	{ .config = "shared = yes\nexclusive = yes",
+	    .line = "a c",
+	    .status = 78,
+	    .said = "conf:1: --shared and --exclusive" EXCLUDE NOT_RUN },
+	{ .config = "shared = yes\nslots = 3",
+	    .line = "a c",
+	    .status = 78,
+	    .said = "conf:2: --slots 3 and --shared" EXCLUDE NOT_RUN },
+	{ .config = "wait = 5m\nnonblock = yes",
+	    .line = "a c",
+	    .status = 78,
+	    .said = "conf:2: --nonblock and --wait 5m" EXCLUDE NOT_RUN },
 	{ .line = "--crontab=f -x --slots=2 a",
 	    .status = 64,
 	    .said = "--slots 2 and --exclusive" EXCLUDE },
@@ -325,6 +337,11 @@ TEST(a_fallback_must_offer_all_that_the_run_needs_except_its_records)
 	CHECK_CALLS(calls, NULL);
 }
 
+#define NO_ROOM                                                             \
+	"too little time in --ttl 10s for --kill-after 0 --io-timeout 9s: " \
+	"the "                                                              \
+	"smallest --ttl that works is 12374ms"
+
 TEST(the_lease_must_leave_time_for_replicas_and_requests)
 {
 	static const struct call calls[] = {
@@ -361,9 +378,16 @@ TEST(the_lease_must_leave_time_for_replicas_and_requests)
 		   ms. */
 		{ .line = "-k0 -t10s --io-timeout=9s a c",
 		    .status = 64,
-		    .said = "too little time in --ttl 10s for --kill-after 0 "
-			    "--io-timeout 9s: the smallest --ttl that works is "
-			    "12374ms" },
+		    .said = NO_ROOM },
+		{ .config = "kill-after = 0\nttl = 10s\nio-timeout = 9s",
+		    .line = "doctor --show-config",
+		    .status = 78,
+		    .said = "conf:2: " NO_ROOM },
+		{ .config = "kill-after = 0\nio-timeout = 9s",
+		    .line = "-t10s a c",
+		    .status = 64,
+		    .said = "conf:1: " NO_ROOM },
+		{ .config = "ttl = 10s\nio-timeout = 9s", .line = "-t1m a c" },
 		{ .line = "-k0 -t1999ms --io-timeout=1211ms a c",
 		    .status = 64,
 		    .said = "too little time in --ttl 1999ms for --kill-after "
@@ -646,6 +670,7 @@ TEST(each_form_takes_its_own_operands)
 		{ .line = "--token=t a - x",
 		    .result = "name=a token=t <-> <x>" },
 		{ .line = "a -- c", .result = "name=a <c> separated" },
+		{ .line = "all c", .result = "name=all <c>" },
 		{ .line = "SHELL=/bin/zsh a -c x",
 		    .result = "name=a </bin/sh> <-c> <x> separated" },
 		{ .line = "2147483648",
@@ -804,6 +829,29 @@ TEST(an_option_of_another_form_is_refused)
 		    .status = 64,
 		    .said = "unknown option '--history' (did you mean "
 			    "'netflock history'?)" },
+		{ .line = "status --retries",
+		    .status = 64,
+		    .said = "unknown option '--retries'" },
+		{ .line = "--Retries=3 a c",
+		    .status = 64,
+		    .said = "unknown option '--Retries' (did you mean "
+			    "'--attempts'?)" },
+		{ .terminal = true,
+		    .line = "-p 1 a c",
+		    .status = 64,
+		    .said = "unknown option '-p' (did you mean '--url'?)" },
+		{ .terminal = true,
+		    .line = "--expire 1 a c",
+		    .status = 64,
+		    .said =
+			"unknown option '--expire' (did you mean '--ttl'?)" },
+		{ .terminal = true,
+		    .line = "status --expire 1",
+		    .status = 64,
+		    .said = "unknown option '--expire'" },
+		{ .line = "-p 1 a c",
+		    .status = 64,
+		    .said = "unknown option '-p'" },
 		{ .line = "-u 9 status", .status = 64, .said = FLOCK_U },
 		{ .line = "doctor -u db1", .status = 64, .said = FLOCK_U },
 	};

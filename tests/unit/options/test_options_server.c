@@ -157,6 +157,12 @@ static const struct call sources[] = {
 	{ .line = "-u /a -u /b -u /b status",
 	    .status = 78,
 	    .said = "--url: '/b' is named twice: it has only one vote" },
+	{ .line = "-u redis://a -u redis://b -u redis://me:pw@a/1 status",
+	    .status = 78,
+	    .said = "--url: 'a:6379' is named twice: it has only one vote" },
+	{ .line = "'NETFLOCK_URL=/1 /2 /3 /4 /5 /6 /7 /8 /9' status",
+	    .status = 78,
+	    .said = "$NETFLOCK_URL: more than 7 servers" },
 	{ .line = "-u file:/a -u /b status",
 	    .status = 78,
 	    .said = "--url: the directory '/a' cannot be one of "
@@ -266,6 +272,9 @@ static const struct call timeouts[] = {
 	{ .line = "-u " TIMEOUTS " --fallback=file:d --prefix=p a c",
 	    .result = "netflock 'p' connect=7000! io=4000 request=4000 "
 		      "file: 'p' connect=5000 io=4000" },
+	{ .config = "url = /a\nprefix = p",
+	    .line = "-u /b status",
+	    .result = "netflock 'p' connect=5000 io=-1 request=0" },
 	{ .line = "--protocol=redis-py --fallback=/b a c",
 	    .result = "redis-py '' connect=5000 io=-1 request=2000 "
 		      "redis-py '' connect=5000 io=-1" },
@@ -278,6 +287,10 @@ TEST(the_timeouts_of_a_url_apply_unless_a_source_as_strong_has_the_option)
 	CHECK_CALLS(timeouts, describe_connections);
 }
 
+#define NO_PASSWORD " has no password: use --password-file or REDISCLI_AUTH"
+#define NO_FILE \
+	"cannot open the password file '/none': No such file or directory"
+
 TEST(a_password_comes_from_the_url_or_a_file_or_the_environment)
 {
 	static const struct call calls[] = {
@@ -286,6 +299,25 @@ TEST(a_password_comes_from_the_url_or_a_file_or_the_environment)
 		    .result = "[h:6379] user=u file=pw:one" },
 		{ .line = "REDISCLI_AUTH=env -u redis://u@h --user=v status",
 		    .result = "[h:6379] user=v password=env" },
+		{ .line = "NETFLOCK_URL=redis://u:x@h REDISCLI_AUTH=env "
+			  "--password-file=none status",
+		    .result = "[h:6379] user=u password=x" },
+		{ .line = "NETFLOCK_URL=redis://u:@h --user=v status",
+		    .result = "[h:6379] user=v password=" },
+		{ .line = "--user=u a c",
+		    .status = 64,
+		    .said = "--user u" NO_PASSWORD },
+		{ .config = "user = u",
+		    .line = "status",
+		    .status = 78,
+		    .said = "conf:1: --user u" NO_PASSWORD },
+		{ .line = "--password-file=/none a c",
+		    .status = 78,
+		    .said = NO_FILE NOT_RUN },
+		{ .config = "url = /a\npassword-file = /none",
+		    .line = "status",
+		    .status = 78,
+		    .said = "conf:2: " NO_FILE },
 		{ .line = "-u /a -u /b -u /c --password-file=pw status",
 		    .result =
 			"[/a] file=pw:one [/b] file=pw:one [/c] file=pw:one" },
@@ -310,8 +342,7 @@ TEST(a_password_comes_from_the_url_or_a_file_or_the_environment)
 		{ .config = "sentinel-password-file = /none",
 		    .line = "-u redis+sentinel://h/m status",
 		    .status = 78,
-		    .said = "conf:1: cannot open the password file '/none': No "
-			    "such file or directory" },
+		    .said = "conf:1: " NO_FILE },
 	};
 
 	CHECK_CALLS(calls, describe_access);
@@ -397,6 +428,10 @@ TEST(the_tls_parameters_of_a_url_apply_unless_a_source_as_strong_has_the_option)
 		{ .line = "-u redis://h --sni=n status",
 		    .status = 64,
 		    .said = "--sni" NEEDS_TLS },
+		{ .config = "cert = /C",
+		    .line = "status",
+		    .status = 78,
+		    .said = "conf:1: --cert" NEEDS_TLS },
 		{ .line = "-u redis://h --key=k status",
 		    .status = 64,
 		    .said = "--key" NEEDS_TLS },
@@ -523,6 +558,11 @@ TEST(a_login_that_is_not_inherited_leaves_a_hint)
 		    .result = "[/d] hint=the login" DIFFERS
 			      " [/b] hint=the login" DIFFERS
 			      " [/c] hint=the login" DIFFERS },
+		{ .config = "url = redis+sentinel://h/m\n"
+			    "sentinel-password-file = ~/pw",
+		    .line = "-u redis+sentinel://b/m status",
+		    .result =
+			"[m] [sentinels] hint=the Sentinel login" DIFFERS },
 		{ .config = "url = /a\n" LOGIN,
 		    .line = "-u /b --password-file=pw2 status",
 		    .result = "[/b] file=pw2:two" },
@@ -577,6 +617,13 @@ TEST(a_url_inherits_the_tls_settings_of_the_same_server)
 		{ .config = "url = rediss://h\ninsecure = yes\ncacert = ~/pw",
 		    .line = "-q -u rediss://h status a",
 		    .result = "[h:6379] cacert=~/pw insecure" },
+		{ .config = "url = rediss://h\n" CLIENT "\n" LOGIN,
+		    .line = "REDISCLI_AUTH=env -u rediss://h status",
+		    .result = "[h:6379] password=env hint=the login" OVERRIDDEN
+			      " cert=~/pw key=~/pw2" },
+		{ .config = "url = rediss://h\ninsecure = yes",
+		    .line = "-u rediss://h?ssl_cert_reqs=required status",
+		    .result = "[h:6379] ca_hint=insecure" OVERRIDDEN },
 		{ .config = "url = rediss://h\ninsecure = no",
 		    .line = "-u rediss://h status",
 		    .result = "[h:6379]" },
@@ -699,6 +746,12 @@ static const struct call settings[] = {
 	    .result =
 		"url=rediss://h?ssl_cert_reqs=none" HERE "insecure=yes" HERE,
 	    .said = "ssl_cert_reqs=none" EXPOSED },
+	{ .config = "insecure = yes",
+	    .line =
+		"-u rediss://h?ssl_cert_reqs=required&ssl_certfile=c doctor",
+	    .result =
+		"url=rediss://h?ssl_cert_reqs=required&ssl_certfile=c" HERE
+		"cert=c" HERE "key=c" HERE "insecure=no" HERE },
 	{ .line = "-u redis://x@h doctor", .result = "url=redis://***@h" HERE },
 	{ .line = "-u redis://u@h --password-file=pw doctor",
 	    .result = "url=redis://u@h" HERE "password-file=pw" HERE

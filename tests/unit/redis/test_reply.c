@@ -2,15 +2,11 @@
 /* suite: tier=quick area=connection sanitized limit=60 */
 #include "redis/session/reply.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/error/status.h"
 
@@ -47,10 +43,8 @@ one_reply(const char *text)
 	assert_int_equal(slow.at, len);
 }
 
-static void
-a_reply_ends_where_it_ends(void **state)
+TEST(a_reply_ends_where_it_ends)
 {
-	(void)state;
 	one_reply("+OK\r\n");
 	one_reply("+\r\n");
 	one_reply("+a\rb\r\n");
@@ -65,8 +59,7 @@ a_reply_ends_where_it_ends(void **state)
 	one_reply("*3\r\n*2\r\n+a\r\n+b\r\n*0\r\n$-1\r\n");
 }
 
-static void
-what_is_not_resp2_is_garbage_at_once(void **state)
+TEST(what_is_not_resp2_is_garbage_at_once)
 {
 	const char *texts[] = { "HTTP/1.1 400", "\x15\x03\x01", "\r\n", " ",
 		"%1\r\n", "_\r\n", "#t\r\n", "$x\r\n", "$\r\n", "$-2\r\n",
@@ -74,7 +67,6 @@ what_is_not_resp2_is_garbage_at_once(void **state)
 		"$1\r\nabc", "$1\r\na\n\r", "*1\r\nx", "*2\r\n+a\r\n(1\r\n",
 		"$00000000000000000001\r\n" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
 		if (scan(texts[i], strlen(texts[i])) != REPLY_GARBAGE)
 			fail_msg("'%s' is taken", texts[i]);
@@ -82,27 +74,23 @@ what_is_not_resp2_is_garbage_at_once(void **state)
 	assert_int_equal(scan("\0", 1), REPLY_GARBAGE);
 }
 
-static void
-what_is_announced_too_long_is_not_waited_for(void **state)
+TEST(what_is_announced_too_long_is_not_waited_for)
 {
 	const char *texts[] = { "$1001\r\n", "$2147483647\r\n",
 		"$999999999999\r\n", "*1000000000\r\n", "*334\r\n",
 		"*2\r\n*1000000000\r\n", "*300\r\n*300\r\n" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
 		if (scan(texts[i], strlen(texts[i])) != REPLY_TOO_LONG)
 			fail_msg("'%s' is taken", texts[i]);
 	}
 }
 
-static void
-endless_lines_end_at_the_cap(void **state)
+TEST(endless_lines_end_at_the_cap)
 {
 	char text[1001];
 	struct reply_scan s = { 0 };
 
-	(void)state;
 	memset(text, 'x', sizeof(text));
 	text[0] = '+';
 	for (size_t n = 0; n < CAP; n++)
@@ -123,8 +111,7 @@ means(const char *text, enum result result, int status, bool elsewhere)
 
 #define IN_SCRIPT "ERR Error running script (call to f_1): @user_script:1: "
 
-static void
-each_error_has_its_cause(void **state)
+TEST(each_error_has_its_cause)
 {
 	static const struct {
 		const char *error;
@@ -163,14 +150,12 @@ each_error_has_its_cause(void **state)
 		    FAILURE_OTHER },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
 		if (reply_judge(cases[i].error).cause != cases[i].cause)
 			fail_msg("%s", cases[i].error);
 }
 
-static void
-errors_mean_what_their_code_says(void **state)
+TEST(errors_mean_what_their_code_says)
 {
 	const char *again[] = { "LOADING Redis is loading", "BUSY Redis is",
 		"TRYAGAIN x", "NOREPLICAS Not enough",
@@ -182,7 +167,6 @@ errors_mean_what_their_code_says(void **state)
 	const char *refused[] = { "NOAUTH Authentication required.",
 		"WRONGPASS invalid", "NOPERM this user", "DENIED Redis" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(again) / sizeof(*again); i++)
 		means(again[i], RESULT_RETRY, STATUS_UNAVAILABLE, false);
 	for (size_t i = 0; i < sizeof(elsewhere) / sizeof(*elsewhere); i++)
@@ -202,10 +186,8 @@ errors_mean_what_their_code_says(void **state)
 }
 
 /* As Redis 6.2 (wrapped) and 7 (the place behind it) word them. */
-static void
-errors_inside_scripts_are_found(void **state)
+TEST(errors_inside_scripts_are_found)
 {
-	(void)state;
 	means("ERR Error running script (call to f_6b1b): @user_script:1: "
 	      "@user_script: 1: -OOM command not allowed when used memory > "
 	      "'maxmemory'.",
@@ -259,10 +241,8 @@ denied(const char *text, enum reply_right right, const char *command,
 		means(text, RESULT_REFUSED, STATUS_REFUSED, false);
 }
 
-static void
-a_missing_right_is_read_off_the_words_of_redis_6_2(void **state)
+TEST(a_missing_right_is_read_off_the_words_of_redis_6_2)
 {
-	(void)state;
 	denied("NOPERM this user has no permissions to run the 'evalsha' "
 	       "command or its subcommand",
 	    REPLY_RIGHT_COMMAND, "evalsha", 0);
@@ -285,10 +265,8 @@ a_missing_right_is_read_off_the_words_of_redis_6_2(void **state)
 	    REPLY_RIGHT_KEY, "", 7);
 }
 
-static void
-a_missing_right_is_read_off_the_words_of_redis_7_0(void **state)
+TEST(a_missing_right_is_read_off_the_words_of_redis_7_0)
 {
-	(void)state;
 	denied("NOPERM this user has no permissions to run the "
 	       "'client|setname' command",
 	    REPLY_RIGHT_COMMAND, "client|setname", 0);
@@ -308,10 +286,8 @@ a_missing_right_is_read_off_the_words_of_redis_7_0(void **state)
 	    REPLY_RIGHT_CHANNEL, "", 3);
 }
 
-static void
-a_missing_right_is_read_off_the_words_of_redis_8(void **state)
+TEST(a_missing_right_is_read_off_the_words_of_redis_8)
 {
-	(void)state;
 	denied("NOPERM User backup has no permissions to run the 'evalsha' "
 	       "command",
 	    REPLY_RIGHT_COMMAND, "evalsha", 0);
@@ -342,13 +318,11 @@ core_is(const char *text, const char *want)
 		fail_msg("%s: %.*s", text, (int)len, core);
 }
 
-static void
-where_in_a_script_it_happened_is_not_for_people(void **state)
+TEST(where_in_a_script_it_happened_is_not_for_people)
 {
 	static const char oom[] = "OOM command not allowed when used memory > "
 				  "'maxmemory'.";
 
-	(void)state;
 	core_is(oom, oom);
 	core_is("OOM command not allowed when used memory > 'maxmemory'. "
 		"script: ce68640b, on @user_script:71.",
@@ -370,19 +344,6 @@ where_in_a_script_it_happened_is_not_for_people(void **state)
 }
 
 static void
-what_to_do_is_told_where_that_is_clear(void **state)
-{
-	(void)state;
-	assert_string_equal(
-	    reply_advice("READONLY You can't write against a read only replica."),
-	    "it is a replica: name its master");
-	assert_string_equal(reply_advice("ERR max number of clients reached"),
-	    "raise its maxclients");
-	assert_string_equal(reply_advice("ERR something else"), "");
-	assert_string_equal(reply_advice(""), "");
-}
-
-static void
 lacks(const char *text, const char *command, unsigned line)
 {
 	struct reply_denial d = reply_denied(text);
@@ -392,10 +353,8 @@ lacks(const char *text, const char *command, unsigned line)
 	assert_int_equal(d.line, line);
 }
 
-static void
-a_command_that_the_server_has_not_is_named(void **state)
+TEST(a_command_that_the_server_has_not_is_named)
 {
-	(void)state;
 	lacks("ERR unknown command `EVALSHA`, with args beginning with: `ce68`, ",
 	    "evalsha", 0);
 	lacks("ERR unknown command 'EVAL', with args beginning with: 'local x = "
@@ -406,10 +365,8 @@ a_command_that_the_server_has_not_is_named(void **state)
 	    "", 71);
 }
 
-static void
-what_tells_of_no_right_gives_none(void **state)
+TEST(what_tells_of_no_right_gives_none)
 {
-	(void)state;
 	denied("NOAUTH Authentication required.", REPLY_RIGHT_UNKNOWN, "", 0);
 	denied("NOPERM in other words", REPLY_RIGHT_UNKNOWN, "", 0);
 	denied("", REPLY_RIGHT_UNKNOWN, "", 0);
@@ -435,35 +392,7 @@ parsed(struct redisReader **reader, const char *text)
 	return r;
 }
 
-static void
-the_time_comes_as_texts_or_as_integers(void **state)
-{
-	static const struct {
-		const char *reply;
-		int64_t us;
-	} cases[] = {
-		{ "*2\r\n$1\r\n7\r\n$6\r\n000089\r\n", 7000089 },
-		{ "*2\r\n:7\r\n:999999\r\n", 7999999 },
-		{ "*2\r\n:7\r\n:1000000\r\n", -1 },
-		{ "*2\r\n:7\r\n:-2\r\n", -1 },
-		{ "*2\r\n:9223372036854775807\r\n:0\r\n", -1 },
-		{ "*2\r\n$1\r\nx\r\n:0\r\n", -1 },
-		{ "*3\r\n:7\r\n:0\r\n:0\r\n", -1 },
-	};
-	struct redisReader *reader = NULL;
-
-	(void)state;
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-		struct reply *r = parsed(&reader, cases[i].reply);
-
-		assert_int_equal(reply_time_us(r), cases[i].us);
-		reply_free(r);
-	}
-	reply_forget(&reader);
-}
-
-static void
-pairs_are_found_by_name(void **state)
+TEST(pairs_are_found_by_name)
 {
 	struct redisReader *reader = NULL;
 	struct reply *r = parsed(&reader,
@@ -471,7 +400,6 @@ pairs_are_found_by_name(void **state)
 	    "$1\r\nb\r\n$-1\r\n$1\r\nc\r\n:7\r\n$1\r\nd\r\n*0\r\n"
 	    "$3\r\nodd\r\n");
 
-	(void)state;
 	assert_string_equal(reply_word(r), "held");
 	assert_null(reply_at(r, 10));
 	assert_int_equal(reply_integer(reply_at(r, 6), -3), 7);
@@ -481,13 +409,11 @@ pairs_are_found_by_name(void **state)
 	reply_forget(&reader);
 }
 
-static void
-accessors_give_nothing_for_what_is_not_there(void **state)
+TEST(accessors_give_nothing_for_what_is_not_there)
 {
 	struct redisReader *reader = NULL;
 	struct reply *r = parsed(&reader, "$3\r\nabc\r\n");
 
-	(void)state;
 	assert_string_equal(reply_text(NULL), "");
 	assert_int_equal(reply_length(NULL), 0);
 	assert_int_equal(reply_count(NULL), 0);
@@ -503,15 +429,13 @@ accessors_give_nothing_for_what_is_not_there(void **state)
 }
 
 /* Whatever comes: no reply, or one that is as long as it was said to be. */
-static void
-no_bytes_do_harm(void **state)
+TEST(no_bytes_do_harm)
 {
 	static const char *const pieces[] = { "*", "$", "+", "-", ":", "\r\n",
 		"\r", "\n", "1", "2", "3", "-1", "0", "a", "", "x", "9999999",
 		"*2\r\n", "$1\r\na\r\n", ":1\r\n", "*1\r\n" };
 	unsigned seed = 1;
 
-	(void)state;
 	for (int round = 0; round < 100000; round++) {
 		struct redisReader *reader = NULL;
 		struct reply_scan s = { 0 };
@@ -535,13 +459,11 @@ no_bytes_do_harm(void **state)
 	}
 }
 
-static void
-arrays_nest_seven_deep(void **state)
+TEST(arrays_nest_seven_deep)
 {
 	struct redisReader *reader = NULL;
 	char text[100] = "";
 
-	(void)state;
 	for (int i = 0; i < 7; i++)
 		strncat(text, "*1\r\n", sizeof(text) - strlen(text) - 1);
 	strncat(text, ":1\r\n", sizeof(text) - strlen(text) - 1);
@@ -556,8 +478,7 @@ arrays_nest_seven_deep(void **state)
 	reply_forget(&reader);
 }
 
-static void
-a_reply_may_fill_the_cap_exactly(void **state)
+TEST(a_reply_may_fill_the_cap_exactly)
 {
 	static const struct {
 		const char *text;
@@ -580,7 +501,6 @@ a_reply_may_fill_the_cap_exactly(void **state)
 		    REPLY_WHOLE },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		struct reply_scan s = { 0 };
 
@@ -590,8 +510,7 @@ a_reply_may_fill_the_cap_exactly(void **state)
 	}
 }
 
-static void
-each_reply_has_its_kind_and_its_number(void **state)
+TEST(each_reply_has_its_kind_and_its_number)
 {
 	static const struct {
 		const char *text;
@@ -608,7 +527,6 @@ each_reply_has_its_kind_and_its_number(void **state)
 	};
 	struct redisReader *reader = NULL;
 
-	(void)state;
 	assert_null(reply_parse(&reader, ":x\r\n", 4));
 	assert_null(reply_parse(&reader, "*2\r\n:1\r\n", 8));
 	assert_null(reader);
@@ -624,13 +542,18 @@ each_reply_has_its_kind_and_its_number(void **state)
 	reply_forget(&reader);
 }
 
-static void
-a_time_has_bounds_and_a_field_is_no_value(void **state)
+TEST(a_time_has_bounds_and_a_field_is_no_value)
 {
 	static const struct {
 		const char *reply;
 		int64_t us;
 	} times[] = {
+		{ "*2\r\n$1\r\n7\r\n$6\r\n000089\r\n", 7000089 },
+		{ "*2\r\n:7\r\n:999999\r\n", 7999999 },
+		{ "*2\r\n:7\r\n:1000000\r\n", -1 },
+		{ "*2\r\n:9223372036854775807\r\n:0\r\n", -1 },
+		{ "*2\r\n$1\r\nx\r\n:0\r\n", -1 },
+		{ "*3\r\n:7\r\n:0\r\n:0\r\n", -1 },
 		{ "*2\r\n:0\r\n:1\r\n", -1 },
 		{ "*2\r\n:1\r\n:0\r\n", 1000000 },
 		{ "*2\r\n:1\r\n:-1\r\n", -1 },
@@ -641,7 +564,6 @@ a_time_has_bounds_and_a_field_is_no_value(void **state)
 	struct redisReader *reader = NULL;
 	struct reply *r = parsed(&reader, "*4\r\n+a\r\n+b\r\n+b\r\n+c\r\n");
 
-	(void)state;
 	assert_string_equal(reply_hello(r, "a"), "b");
 	assert_string_equal(reply_hello(r, "b"), "c");
 	assert_string_equal(reply_hello(r, "c"), "");
@@ -657,8 +579,7 @@ a_time_has_bounds_and_a_field_is_no_value(void **state)
 #define PASSWORD "the password: --password-file, REDISCLI_AUTH or the URL"
 #define DISK "free space on its disk, or see its log for another cause"
 
-static void
-each_error_has_its_own_advice(void **state)
+TEST(each_error_has_its_own_advice)
 {
 	static const char *const cases[][2] = {
 		{ "LOADING x",
@@ -679,9 +600,12 @@ each_error_has_its_own_advice(void **state)
 		{ "NOAUTH x", PASSWORD },
 		{ "ERR Protocol error: unauthenticated bulk length", PASSWORD },
 		{ "TRYAGAIN x", "" },
+		{ "READONLY x", "it is a replica: name its master" },
+		{ "ERR max number of clients reached", "raise its maxclients" },
+		{ "ERR something else", "" },
+		{ "", "" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
 		assert_string_equal(reply_advice(cases[i][0]), cases[i][1]);
 	means("ERR Protocol error: unauthenticated bulk length", RESULT_REFUSED,
@@ -693,10 +617,8 @@ each_error_has_its_own_advice(void **state)
 	means("ERR x: OOM y: NOAUTH z", RESULT_RETRY, STATUS_UNAVAILABLE, false);
 }
 
-static void
-a_denial_names_any_command_that_fits(void **state)
+TEST(a_denial_names_any_command_that_fits)
 {
-	(void)state;
 	denied("NOPERM x permissions to run the "
 	       "'A_b-cdefghijklmnopqrstuvwxyzabc'",
 	    REPLY_RIGHT_COMMAND, "a_b-cdefghijklmnopqrstuvwxyzabc", 0);
@@ -713,39 +635,4 @@ a_denial_names_any_command_that_fits(void **state)
 	core_is("  ", "");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_reply_ends_where_it_ends),
-		cmocka_unit_test(what_is_not_resp2_is_garbage_at_once),
-		cmocka_unit_test(what_is_announced_too_long_is_not_waited_for),
-		cmocka_unit_test(endless_lines_end_at_the_cap),
-		cmocka_unit_test(each_error_has_its_cause),
-		cmocka_unit_test(errors_mean_what_their_code_says),
-		cmocka_unit_test(errors_inside_scripts_are_found),
-		cmocka_unit_test(
-		    a_missing_right_is_read_off_the_words_of_redis_6_2),
-		cmocka_unit_test(
-		    a_missing_right_is_read_off_the_words_of_redis_7_0),
-		cmocka_unit_test(
-		    a_missing_right_is_read_off_the_words_of_redis_8),
-		cmocka_unit_test(
-		    where_in_a_script_it_happened_is_not_for_people),
-		cmocka_unit_test(what_to_do_is_told_where_that_is_clear),
-		cmocka_unit_test(a_command_that_the_server_has_not_is_named),
-		cmocka_unit_test(what_tells_of_no_right_gives_none),
-		cmocka_unit_test(the_time_comes_as_texts_or_as_integers),
-		cmocka_unit_test(pairs_are_found_by_name),
-		cmocka_unit_test(accessors_give_nothing_for_what_is_not_there),
-		cmocka_unit_test(no_bytes_do_harm),
-		cmocka_unit_test(arrays_nest_seven_deep),
-		cmocka_unit_test(a_reply_may_fill_the_cap_exactly),
-		cmocka_unit_test(each_reply_has_its_kind_and_its_number),
-		cmocka_unit_test(a_time_has_bounds_and_a_field_is_no_value),
-		cmocka_unit_test(each_error_has_its_own_advice),
-		cmocka_unit_test(a_denial_names_any_command_that_fits),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

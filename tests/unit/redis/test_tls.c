@@ -376,6 +376,12 @@ TEST(each_fault_of_a_chain_has_its_message)
 		go_to("rediss://db", NULL);
 		check(cases[i].failure, NULL);
 	}
+	/* The URL's name excuses only the name of an announced address. */
+	serve(LIST(CERTIFICATE(FOR_DB, .issuer = stranger)));
+	go_to("rediss://db", NODE);
+	check("'" NODE ":7000' is not trusted: its " UNKNOWN_CA "; CA hint",
+	    NULL);
+	go_to("rediss://db", NULL);
 	/* Accepting any name excuses no other fault. */
 	serve(LIST(
 	    CERTIFICATE(.names = "DNS:a", .issuer = ca, .until = LONG_AGO)));

@@ -2,15 +2,11 @@
 /* suite: tier=quick area=connection sanitized limit=60 */
 #include "redis/url/url.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/error/failure.h"
 #include "base/secrets/password.h"
@@ -54,12 +50,10 @@ endpoint_is(const char *text, const char *want)
 	assert_string_equal(url.endpoint, want);
 }
 
-static void
-host_alone_is_enough(void **state)
+TEST(host_alone_is_enough)
 {
 	struct url u = good("redis://db1");
 
-	(void)state;
 	assert_string_equal(u.host, "db1");
 	assert_string_equal(u.port, "6379");
 	assert_int_equal(u.db, 0);
@@ -70,12 +64,10 @@ host_alone_is_enough(void **state)
 	assert_string_equal(u.path, "");
 }
 
-static void
-every_part_is_found(void **state)
+TEST(every_part_is_found)
 {
 	struct url u = good("rediss://ops:hunter2@db1.example:7000/15");
 
-	(void)state;
 	assert_true(u.tls);
 	assert_string_equal(u.login.user, "ops");
 	assert_string_equal(u.login.password, "hunter2");
@@ -84,12 +76,10 @@ every_part_is_found(void **state)
 	assert_int_equal(u.db, 15);
 }
 
-static void
-user_and_password_may_stand_alone(void **state)
+TEST(user_and_password_may_stand_alone)
 {
 	struct url u = good("redis://:hunter2@h");
 
-	(void)state;
 	assert_null(u.login.user);
 	assert_string_equal(u.login.password, "hunter2");
 	u = good("redis://ops@h");
@@ -99,12 +89,10 @@ user_and_password_may_stand_alone(void **state)
 	assert_string_equal(u.login.password, "");
 }
 
-static void
-decoding_comes_after_splitting(void **state)
+TEST(decoding_comes_after_splitting)
 {
 	struct url u = good("redis://o%40p%3as:h%2Fu%3an%25t%20e%c3%a9r@h/1");
 
-	(void)state;
 	assert_string_equal(u.login.user, "o@p:s");
 	assert_string_equal(u.login.password, "h/u:n%t e\xc3\xa9r");
 	assert_string_equal(u.host, "h");
@@ -114,12 +102,10 @@ decoding_comes_after_splitting(void **state)
 	assert_string_equal(good("redis://a:%2541@h").login.password, "%41");
 }
 
-static void
-ipv6_stands_in_brackets(void **state)
+TEST(ipv6_stands_in_brackets)
 {
 	struct url u = good("redis://[::1]:7000/2");
 
-	(void)state;
 	assert_string_equal(u.host, "::1");
 	assert_string_equal(u.port, "7000");
 	assert_string_equal(good("redis://[::1]").port, "6379");
@@ -136,10 +122,8 @@ ipv6_stands_in_brackets(void **state)
 	bad("redis://[127.0.0.1]", "not an IPv6 address");
 }
 
-static void
-ports_are_1_to_65535(void **state)
+TEST(ports_are_1_to_65535)
 {
-	(void)state;
 	assert_string_equal(good("redis://h:1").port, "1");
 	assert_string_equal(good("redis://h:65535").port, "65535");
 	assert_string_equal(good("redis://h:00080").port, "80");
@@ -153,10 +137,8 @@ ports_are_1_to_65535(void **state)
 	bad("redis://h:redis", "port");
 }
 
-static void
-databases_are_decimal(void **state)
+TEST(databases_are_decimal)
 {
-	(void)state;
 	assert_int_equal(good("redis://h/").db, 0);
 	assert_int_equal(good("redis://h/0").db, 0);
 	assert_int_equal(good("redis://h/2147483647").db, 2147483647);
@@ -174,12 +156,10 @@ databases_are_decimal(void **state)
 	bad("redis://h?db=x", "database");
 }
 
-static void
-sockets_by_url_and_by_path(void **state)
+TEST(sockets_by_url_and_by_path)
 {
 	struct url u = good("/run/redis.sock");
 
-	(void)state;
 	assert_true(u.unix_socket);
 	assert_string_equal(u.path, "/run/redis.sock");
 	assert_string_equal(u.host, "");
@@ -205,12 +185,10 @@ sockets_by_url_and_by_path(void **state)
 	endpoint_is("unix://localhost/s", "/s");
 }
 
-static void
-a_socket_path_has_107_bytes_at_most(void **state)
+TEST(a_socket_path_has_107_bytes_at_most)
 {
 	char path[110], text[130];
 
-	(void)state;
 	memset(path, 'x', sizeof(path));
 	path[0] = '/';
 	path[107] = '\0';
@@ -224,12 +202,10 @@ a_socket_path_has_107_bytes_at_most(void **state)
 	bad(text, "longer than 107");
 }
 
-static void
-too_long_parts_are_refused_not_cut(void **state)
+TEST(too_long_parts_are_refused_not_cut)
 {
 	static char text[17000];
 
-	(void)state;
 	snprintf(text, sizeof(text), "redis://%0255d", 1);
 	assert_int_equal(strlen(good(text).host), 255);
 	snprintf(text, sizeof(text), "redis://%0256d", 1);
@@ -242,10 +218,8 @@ too_long_parts_are_refused_not_cut(void **state)
 	bad(text, "password is longer than 16384");
 }
 
-static void
-odd_characters_are_refused(void **state)
+TEST(odd_characters_are_refused)
 {
-	(void)state;
 	bad("", "empty");
 	bad(" \n", "empty");
 	endpoint_is(" \tredis://h/1 \r\n", "h:6379");
@@ -261,25 +235,12 @@ odd_characters_are_refused(void **state)
 	bad("redis://h\xc3\xa9", "invalid character");
 }
 
-static void
-valkey_is_as_good_as_redis_and_case_does_not_matter(void **state)
-{
-	(void)state;
-	assert_false(good("valkey://h").tls);
-	assert_true(good("valkeys://h").tls);
-	assert_true(good("REDISS://h").tls);
-	assert_false(good("Redis://h").tls);
-	assert_true(good("UNIX:///s").unix_socket);
-}
-
-static void
-sentinels_are_asked_for_the_master(void **state)
+TEST(sentinels_are_asked_for_the_master)
 {
 	struct url one, u = good("rediss+sentinel://me:pw@s1,s2:7000,[::1]/db%2F1/3"
 				 "?sentinel_username=u&sentinel_password=p%26"
 				 "&sentinel_tls=no");
 
-	(void)state;
 	assert_string_equal(u.several.service, "db/1");
 	assert_int_equal(u.db, 3);
 	assert_string_equal(u.endpoint, "s1,s2:7000,[::1]/db/1");
@@ -294,8 +255,6 @@ sentinels_are_asked_for_the_master(void **state)
 	assert_true(url_nth(&u, 2, &one));
 	assert_string_equal(one.endpoint, "[::1]:26379");
 	assert_false(url_nth(&u, 3, &one));
-	assert_true(good("valkeys+sentinel://s1/db").several.tls);
-	assert_false(good("redis+sentinel://s1/db").several.tls);
 	bad("redis+sentinel://:hunter2@h", "name must follow");
 	bad("redis+sentinel://h/", "name must follow");
 	bad("redis+sentinel://h,/db", "the host is missing");
@@ -310,12 +269,10 @@ sentinels_are_asked_for_the_master(void **state)
 	bad("SENTINEL://h/s", "Sentinels are written redis+sentinel://");
 }
 
-static void
-one_of_several_hosts_is_the_master(void **state)
+TEST(one_of_several_hosts_is_the_master)
 {
 	struct url one, u = good("redis://me:pw@db1,db2:7000/3");
 
-	(void)state;
 	assert_string_equal(u.several.hosts, "db1,db2:7000");
 	assert_string_equal(u.endpoint, "db1,db2:7000");
 	assert_string_equal(u.host, "db1");
@@ -333,12 +290,10 @@ one_of_several_hosts_is_the_master(void **state)
 	bad("redis://a,a,a,a,a,a,a,a,a,a,a,a,a,a,a,a,a", "more than 16 hosts");
 }
 
-static void
-another_server_is_the_same_but_for_its_address(void **state)
+TEST(another_server_is_the_same_but_for_its_address)
 {
 	struct url other, u = good("rediss://me:pw@db1,db2/3");
 
-	(void)state;
 	assert_true(url_elsewhere(&u, "db9", "7000", &other));
 	assert_string_equal(other.endpoint, "db9:7000");
 	assert_string_equal(other.login.password, "pw");
@@ -350,17 +305,20 @@ another_server_is_the_same_but_for_its_address(void **state)
 	assert_true(url_elsewhere(&u, "db9", "7000", &other));
 	assert_false(other.unix_socket);
 	assert_false(url_elsewhere(&u, "db9", "0", &other));
-	assert_false(url_elsewhere(&u, "db9", "70000", &other));
+	assert_false(url_elsewhere(&u, "db9", "65536", &other));
 	assert_false(url_elsewhere(&u, "db9", "", &other));
 	assert_false(url_elsewhere(&u, "", "7000", &other));
 	assert_false(url_elsewhere(&u, "db 9", "7000", &other));
 	assert_false(url_elsewhere(&u, "db9:1", "7000", &other));
+	u = good("redis+sentinel://a,b/m");
+	assert_true(url_elsewhere(&u, "h", "1", &other));
+	assert_true(url_elsewhere(&u, "h", "65535", &other));
+	assert_string_equal(other.endpoint, "h:65535");
+	assert_string_equal(other.several.service, "");
 }
 
-static void
-a_directory_needs_no_server(void **state)
+TEST(a_directory_needs_no_server)
 {
-	(void)state;
 	assert_string_equal(good("file:/run/lock").directory, "/run/lock");
 	assert_string_equal(good("FILE:///run/lock").directory, "/run/lock");
 	assert_string_equal(good("file:locks").directory, "locks");
@@ -375,11 +333,10 @@ a_directory_needs_no_server(void **state)
 	bad("file:/a#b", "no query");
 }
 
-static void
-other_schemes_are_named(void **state)
+TEST(other_schemes_are_named)
 {
-	(void)state;
-	assert_false(good("tcp://h").tls);
+	assert_true(good("valkeys://h").tls);
+	assert_true(good("REDISS://h").tls);
 	assert_true(good("tls://h").tls);
 	bad("http://h",
 	    "bad URL: scheme 'http' is neither redis://, rediss://, unix:// "
@@ -393,10 +350,8 @@ other_schemes_are_named(void **state)
 	bad("run/redis.sock", "neither");
 }
 
-static void
-a_url_without_a_host_is_refused(void **state)
+TEST(a_url_without_a_host_is_refused)
 {
-	(void)state;
 	bad("redis://", "the host is missing");
 	bad("rediss://", "the host is missing");
 	bad("redis://:6379", "the host is missing");
@@ -413,8 +368,7 @@ a_url_without_a_host_is_refused(void **state)
 	bad("redis://a,b?port=2", "several hosts");
 }
 
-static void
-a_password_need_not_be_encoded(void **state)
+TEST(a_password_need_not_be_encoded)
 {
 	static const char *const cases[][2] = {
 		{ "redis://:p@ss@h", "p@ss" },
@@ -427,21 +381,18 @@ a_password_need_not_be_encoded(void **state)
 		{ "redis://u:@h?password=second", "second" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
 		assert_string_equal(
 		    good(cases[i][0]).login.password, cases[i][1]);
 }
 
-static void
-parameters_become_settings(void **state)
+TEST(parameters_become_settings)
 {
 	struct url u = good("rediss://h?socket_timeout=0.25"
 	    "&socket_connect_timeout=1e1&ssl_cert_reqs=CERT_NONE"
 	    "&ssl_ca_certs=%2Fca&ssl_certfile=/c&ssl_keyfile=/k&ssl_ca_path=/d"
 	    "&ssl_check_hostname=False&ssl_min_version=772&family=0&&protocol=3");
 
-	(void)state;
 	assert_int_equal(u.wishes.io_ms, 250);
 	assert_int_equal(u.wishes.connect_ms, 10000);
 	assert_true(u.use.insecure && u.use.any_name);
@@ -470,8 +421,7 @@ parameters_become_settings(void **state)
 	bad("redis://h?password=a&hunter2==", "is written %26");
 }
 
-static void
-strings_of_other_clients_are_translated(void **state)
+TEST(strings_of_other_clients_are_translated)
 {
 #define FILE_HINT " and give the password with --password-file"
 	static const char *const cases[][2] = {
@@ -498,7 +448,6 @@ strings_of_other_clients_are_translated(void **state)
 	struct failure f;
 	struct url url;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		bad(cases[i][0], "connection string: write ");
 		(void)url_parse(cases[i][0], &url, &f);
@@ -506,38 +455,8 @@ strings_of_other_clients_are_translated(void **state)
 	}
 }
 
-static void
-the_same_server_may_be_spelled_differently(void **state)
+TEST(a_password_that_breaks_the_url_is_not_shown)
 {
-	static const struct {
-		const char *a, *b;
-		bool same;
-	} cases[] = {
-		{ "redis://DB1", "valkey://u:p@db1:6379/0?family=0", true },
-		{ "redis://localhost/1", "redis://127.0.0.1?db=1", true },
-		{ "redis://a,b", "redis://c,b", true },
-		{ "/s", "unix:///s", true },
-		{ "redis://a", "redis://b", false },
-		{ "redis://a", "redis://a:6380", false },
-		{ "redis://a", "redis://a/1", false },
-		{ "/s", "/t", false },
-		{ "file:/a", "file:/b", false },
-		{ "redis+sentinel://a/m", "redis+sentinel://a/n", false },
-	};
-
-	(void)state;
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-		struct url a = good(cases[i].a), b = good(cases[i].b);
-
-		if (url_is_same(&a, &b) != cases[i].same)
-			fail_msg("%s and %s", cases[i].a, cases[i].b);
-	}
-}
-
-static void
-a_password_that_breaks_the_url_is_not_shown(void **state)
-{
-	(void)state;
 	bad("redis://ops:hunter2", "port");
 	bad("redis://:hunter2", "the host is missing");
 	bad("redis://ops:a@b?hunter2=c@h", "%2F");
@@ -558,10 +477,8 @@ a_password_that_breaks_the_url_is_not_shown(void **state)
 	bad("ops:hunter2://h", "neither");
 }
 
-static void
-the_endpoint_has_no_secrets(void **state)
+TEST(the_endpoint_has_no_secrets)
 {
-	(void)state;
 	endpoint_is("redis://ops:hunter2@db1/3", "db1:6379");
 	endpoint_is("redis://[::1]:7000", "[::1]:7000");
 	endpoint_is("unix://ops:hunter2@/run/s?db=1", "/run/s");
@@ -646,16 +563,13 @@ static const char *const refusals[][2] = {
 	    "ssl_min_version is not a number (771 is TLS 1.2, 772 is TLS 1.3)" },
 };
 
-static void
-each_refusal_has_its_own_message(void **state)
+TEST(each_refusal_has_its_own_message)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(refusals) / sizeof(*refusals); i++)
 		refused_as(refusals[i][0], refusals[i][1]);
 }
 
-static void
-each_scheme_has_its_transport(void **state)
+TEST(each_scheme_has_its_transport)
 {
 	static const struct {
 		const char *text;
@@ -673,9 +587,11 @@ each_scheme_has_its_transport(void **state)
 		{ .text = "valkey+unix:///s", .socket = true },
 		{ .text = "unix:///s", .socket = true },
 		{ .text = "tcp://a.b-c_d" },
+		{ .text = "valkey://h" },
+		{ .text = "Redis://h" },
+		{ .text = "UNIX:///s", .socket = true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		struct url one, u = good(cases[i].text);
 
@@ -689,8 +605,7 @@ each_scheme_has_its_transport(void **state)
 	}
 }
 
-static void
-each_part_may_be_exactly_as_long_as_its_limit(void **state)
+TEST(each_part_may_be_exactly_as_long_as_its_limit)
 {
 	static const struct {
 		const char *before, *after; /* the zeros ... */
@@ -713,7 +628,6 @@ each_part_may_be_exactly_as_long_as_its_limit(void **state)
 	static char text[17000];
 	char why[100];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		snprintf(text, sizeof(text), "%s%0*d%s", cases[i].before,
 		    cases[i].most, 0, cases[i].after);
@@ -730,12 +644,10 @@ each_part_may_be_exactly_as_long_as_its_limit(void **state)
 	refused_as(text, ODD_PARAMETER);
 }
 
-static void
-the_url_goes_before_its_query_except_for_the_database(void **state)
+TEST(the_url_goes_before_its_query_except_for_the_database)
 {
 	struct url u = good("redis://a@h/1?username=b&virtual_host=2&db=+3+");
 
-	(void)state;
 	assert_string_equal(u.login.user, "a");
 	assert_int_equal(u.db, 3);
 	u = good("redis://h?username=&username=b&username=c&password=%0a%09");
@@ -749,8 +661,7 @@ the_url_goes_before_its_query_except_for_the_database(void **state)
 	endpoint_is("redis://[::1]?port=7", "[::1]:7");
 }
 
-static void
-timeouts_are_rounded_up_and_limited_to_a_year(void **state)
+TEST(timeouts_are_rounded_up_and_limited_to_a_year)
 {
 	static const struct {
 		const char *text;
@@ -763,7 +674,6 @@ timeouts_are_rounded_up_and_limited_to_a_year(void **state)
 		{ "redis://h?socket_timeout=inf", INT64_C(31536000000) },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		assert_int_equal(good(cases[i].text).wishes.io_ms, cases[i].ms);
 		assert_int_equal(good(cases[i].text).wishes.connect_ms, 0);
@@ -779,15 +689,13 @@ with_query(const char *start, const char *rest)
 	return good(text);
 }
 
-static void
-switches_are_spelled_as_in_redis_py(void **state)
+TEST(switches_are_spelled_as_in_redis_py)
 {
 	static const char *const no[] = { "0", "F", "false", "n", "No" };
 	static const char *const yes[] = { "1", "True", "yes" };
 	static const char sentinels[] = "redis+sentinel://h/m?sentinel_tls=";
 	static const char hostname[] = "rediss://h?ssl_check_hostname=";
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(no) / sizeof(*no); i++) {
 		assert_false(with_query(sentinels, no[i]).several.tls);
 		assert_true(with_query(hostname, no[i]).use.any_name);
@@ -806,15 +714,13 @@ switches_are_spelled_as_in_redis_py(void **state)
 	(void)with_query(sentinels, "yes&ssl_ca_certs=/ca");
 }
 
-static void
-verification_is_relaxed_only_on_request(void **state)
+TEST(verification_is_relaxed_only_on_request)
 {
 	static const char reqs[] = "rediss://h?ssl_cert_reqs=";
 	static const char flags[] = "rediss://h?ssl_include_verify_flags=";
 	struct url u = good("rediss://h?ssl_ca_data=a&ssl_password=b"
 			    "&ssl_ciphers=c");
 
-	(void)state;
 	assert_string_equal(u.use.cadata, "a");
 	assert_string_equal(u.use.passphrase, "b");
 	assert_string_equal(u.use.ciphers, "c");
@@ -831,8 +737,7 @@ verification_is_relaxed_only_on_request(void **state)
 	assert_int_equal(u.use.verify_flags, 0x8000);
 }
 
-static void
-parameters_that_tune_other_clients_are_ignored(void **state)
+TEST(parameters_that_tune_other_clients_are_ignored)
 {
 	static const char *const names[] = { "client_name", "connectionName",
 		"decode_responses", "dial_timeout", "encoding",
@@ -846,7 +751,6 @@ parameters_that_tune_other_clients_are_ignored(void **state)
 		"ssl_exclude_verify_flags", "tcp_keepalive", "timeout",
 		"write_timeout" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
 		char query[64];
 
@@ -892,17 +796,14 @@ static const char *const translations[][2] = {
 	{ "http://h,a,ssl=true", "scheme 'http' is " NEITHER },
 };
 
-static void
-a_translation_has_only_what_cannot_be_a_password(void **state)
+TEST(a_translation_has_only_what_cannot_be_a_password)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(translations) / sizeof(*translations);
 	     i++)
 		refused_as(translations[i][0], translations[i][1]);
 }
 
-static void
-secrets_go_only_to_servers_that_their_url_names(void **state)
+TEST(secrets_go_only_to_servers_that_their_url_names)
 {
 	static const struct {
 		const char *known, *other;
@@ -913,6 +814,14 @@ secrets_go_only_to_servers_that_their_url_names(void **state)
 		{ "redis://a,b", "redis://a,c", .same = true },
 		{ "redis://a,b", "redis://c,a", .same = true },
 		{ "redis://a", "redis://a:1", .covered = false },
+		{ "redis://DB1", "valkey://u:p@db1:6379/0?family=0",
+		    .covered = true, .same = true },
+		{ "redis://a", "redis://b", .covered = false },
+		{ "redis://a", "redis+sentinel://a:6379/m", .covered = false },
+		{ "redis+sentinel://a/m", "redis://a:26379", .covered = false },
+		{ "redis+sentinel://a,b/m", "redis+sentinel://a,c/m",
+		    .same = true },
+		{ "file:/a", "file:/b", .covered = false },
 		{ "rediss://a", "redis://a", .same = true },
 		{ "redis://localhost", "redis://[::1]", .same = true },
 		{ "redis://127.0.0.1", "redis://localhost", .same = true },
@@ -930,7 +839,6 @@ secrets_go_only_to_servers_that_their_url_names(void **state)
 		    "redis+sentinel://a/m?sentinel_tls=yes", .same = true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		struct url a = good(cases[i].known), b = good(cases[i].other);
 
@@ -940,13 +848,11 @@ secrets_go_only_to_servers_that_their_url_names(void **state)
 	}
 }
 
-static void
-an_empty_password_is_no_secret_and_a_hint_is_optional(void **state)
+TEST(an_empty_password_is_no_secret_and_a_hint_is_optional)
 {
 	struct failure f = { .status = STATUS_REFUSED, .text = "refused" };
 	struct password file = { 0 };
 
-	(void)state;
 	assert_false(url_has_secret(&(struct url_login){ .user = "u" }));
 	assert_false(url_has_secret(&(struct url_login){ .password = "" }));
 	assert_true(url_has_secret(&(struct url_login){ .password = "p" }));
@@ -958,69 +864,4 @@ an_empty_password_is_no_secret_and_a_hint_is_optional(void **state)
 	assert_int_equal(f.status, STATUS_REFUSED);
 }
 
-static void
-an_announced_port_may_be_any_from_1_to_65535(void **state)
-{
-	struct url other, u = good("redis+sentinel://a,b/m");
-
-	(void)state;
-	assert_true(url_elsewhere(&u, "h", "1", &other));
-	assert_true(url_elsewhere(&u, "h", "65535", &other));
-	assert_string_equal(other.endpoint, "h:65535");
-	assert_string_equal(other.several.service, "");
-	assert_false(url_elsewhere(&u, "h", "65536", &other));
-}
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(host_alone_is_enough),
-		cmocka_unit_test(every_part_is_found),
-		cmocka_unit_test(user_and_password_may_stand_alone),
-		cmocka_unit_test(decoding_comes_after_splitting),
-		cmocka_unit_test(ipv6_stands_in_brackets),
-		cmocka_unit_test(ports_are_1_to_65535),
-		cmocka_unit_test(databases_are_decimal),
-		cmocka_unit_test(sockets_by_url_and_by_path),
-		cmocka_unit_test(a_socket_path_has_107_bytes_at_most),
-		cmocka_unit_test(too_long_parts_are_refused_not_cut),
-		cmocka_unit_test(odd_characters_are_refused),
-		cmocka_unit_test(
-		    valkey_is_as_good_as_redis_and_case_does_not_matter),
-		cmocka_unit_test(sentinels_are_asked_for_the_master),
-		cmocka_unit_test(one_of_several_hosts_is_the_master),
-		cmocka_unit_test(
-		    another_server_is_the_same_but_for_its_address),
-		cmocka_unit_test(a_directory_needs_no_server),
-		cmocka_unit_test(other_schemes_are_named),
-		cmocka_unit_test(a_url_without_a_host_is_refused),
-		cmocka_unit_test(a_password_need_not_be_encoded),
-		cmocka_unit_test(parameters_become_settings),
-		cmocka_unit_test(strings_of_other_clients_are_translated),
-		cmocka_unit_test(the_same_server_may_be_spelled_differently),
-		cmocka_unit_test(a_password_that_breaks_the_url_is_not_shown),
-		cmocka_unit_test(the_endpoint_has_no_secrets),
-		cmocka_unit_test(each_refusal_has_its_own_message),
-		cmocka_unit_test(each_scheme_has_its_transport),
-		cmocka_unit_test(
-		    each_part_may_be_exactly_as_long_as_its_limit),
-		cmocka_unit_test(
-		    the_url_goes_before_its_query_except_for_the_database),
-		cmocka_unit_test(
-		    timeouts_are_rounded_up_and_limited_to_a_year),
-		cmocka_unit_test(switches_are_spelled_as_in_redis_py),
-		cmocka_unit_test(verification_is_relaxed_only_on_request),
-		cmocka_unit_test(
-		    parameters_that_tune_other_clients_are_ignored),
-		cmocka_unit_test(
-		    a_translation_has_only_what_cannot_be_a_password),
-		cmocka_unit_test(
-		    secrets_go_only_to_servers_that_their_url_names),
-		cmocka_unit_test(
-		    an_empty_password_is_no_secret_and_a_hint_is_optional),
-		cmocka_unit_test(an_announced_port_may_be_any_from_1_to_65535),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -113,7 +113,9 @@ assert_masked() {
 	assert_masked "$(netflock history --json "$lock")"
 }
 
-@test "a shell command that was given without -c is masked in the error" {
-	run -127 netflock "$lock" "psql $URL"
-	assert_masked "$output"
+@test "a shell command that was given without -c is masked in the error, which has the hint" {
+	try "$lock" "psql $URL"
+	assert_status 127
+	assert_said_only shell-command
+	assert_masked "$stderr"
 }

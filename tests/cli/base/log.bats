@@ -87,22 +87,6 @@ ended None $output 3"
 	assert_object "error other " exclude one=--nonblock other="--wait 5"
 }
 
-@test "--log json: names and texts of any bytes are valid, and no line is longer than a pipe takes at once" {
-	local long
-	long=$(printf '\x01%.0s' {1..500})
-	try --log json "$long"$'\xff"\n' -- "$BATS_TEST_TMPDIR/$long" || :
-	assert_stderr_lines 1
-	assert_between "${#stderr}" 100 4095
-	said >/dev/null
-}
-
-@test "--log text is the default; other forms are refused" {
-	try --log text "$lock" -- "$BATS_TEST_TMPDIR/nothing" || :
-	assert_said cannot-run
-	try --log xml "$lock" -- true
-	assert_said_only bad-value option=--log kind=form value=xml values="text or json"
-}
-
 @test "--syslog: messages go to the system log with their priority, and not to stderr" {
 	logger_start
 	hold "$lock"

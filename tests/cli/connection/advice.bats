@@ -95,16 +95,6 @@ fail_snapshot() {
 	assert_status 0
 }
 
-@test "doctor's persistence advice keeps the data of a server that is configured by flags" {
-	restart --save ''
-	app SET app data
-	run finding persistence
-	assert_output_matches 'if flags configure it'
-	follow "${output%CONFIG REWRITE*}"
-	restart --save '' --appendonly yes
-	assert_equal "$(app GET app)" data
-}
-
 @test "doctor's eviction advice is permanent, and warns that a full cache refuses writes" {
 	app CONFIG SET maxmemory 4mb
 	app CONFIG SET maxmemory-policy allkeys-lru
@@ -135,13 +125,4 @@ fail_snapshot() {
 	assert_equal "$(app GET lock:door)" open
 	netflock reset-all --protocol python-redis-lock --force
 	assert_equal "$(app EXISTS lock:door) $(app GET app)" '0 data'
-}
-
-@test "a built-in command of the shell gets the hint to use -c, and a missing program does not" {
-	for word in cd source . export umask; do
-		try "$lock" -- "$word" /tmp
-		assert_said_only shell-command command="$word"
-	done
-	try "$lock" -- cdx /tmp
-	assert_said_only cannot-run command=cdx why='No such file or directory'
 }

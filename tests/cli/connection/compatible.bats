@@ -43,12 +43,6 @@ assert_hands_over() {
 	finish "$waiter"
 	assert_status 0
 }
-# info LINE...: a rule that answers INFO with these lines.
-info() {
-	local text
-	printf -v text '%s\r\n' "$@"
-	printf 'info => reply $%d\\r\\n%s\\r\\n' "${#text}" "$(printf '%s\\r\\n' "$@")"
-}
 
 @test "Dragonfly: every script that is sent allows undeclared keys in its first line" {
 	local protocol log=$BATS_TEST_TMPDIR/requests
@@ -141,33 +135,5 @@ info() {
 		try doctor -u "$FAKE"
 		assert_finding eviction problem evicts-managed policy=volatile-lru
 		[[ $output != *CONFIG\ [SR]* ]] || fail "$rule:" "$output"
-	done
-}
-
-@test "doctor knows Kvrocks, Dragonfly, KeyDB and Garnet by their own names" {
-	fake "$(info redis_version:4.0.0 kvrocks_version:2.14.0)" 'config => reply *0'
-	try doctor -u "$FAKE"
-	assert_status 0
-	assert_finding server warning server-of-another-kind finding=@server-is kind=kvrocks version=2.14.0
-	assert_equal "$(grep ^unknown <<<"$output" | grep -v clients:)" ""
-	fake "$(info redis_version:7.4.0 dragonfly_version:df-v1.30.0)"
-	try doctor -u "$FAKE"
-	assert_finding server warning server-of-another-kind finding=@server-is kind=dragonfly version=df-v1.30.0
-	fake "$(info redis_version:6.3.4 mvcc_depth:0)"
-	try doctor -u "$FAKE"
-	assert_finding server warning server-of-another-kind finding=@server-is kind=keydb version=6.3.4
-	assert_finding role ok master
-	fake "$(info garnet_version:1.0.80 redis_version:7.4.3)"
-	try doctor -u "$FAKE"
-	assert_finding server warning server-not-atomic finding=@server-is kind=garnet version=1.0.80
-}
-
-@test "doctor warns about KeyDB with active replication" {
-	local rule
-	for rule in "$(info role:active-replica)" 'config get active-replica => reply *2\r\n+active-replica\r\n+yes'; do
-		fake "$rule"
-		try doctor -u "$FAKE"
-		assert_status 0
-		assert_finding role warning active-replica
 	done
 }

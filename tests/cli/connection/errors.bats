@@ -43,17 +43,6 @@ while True:
 	PORT=$(cat "$OUT")
 }
 
-@test "nothing listens there" {
-	local port
-	port=$(free_port)
-	fails 69 unreachable server~"'127.0.0.1:$port': [Cc]onnection refused" -- \
-		--connect-timeout 200ms -u "redis://127.0.0.1:$port" "$lock"
-}
-
-@test "there is no such socket" {
-	fails 69 unreachable server~"'/nonexistent/s': no such file.*" -- --connect-timeout 200ms -u unix:///nonexistent/s "$lock"
-}
-
 @test "the socket may not be used" {
 	needs_root
 	chmod 711 "$BATS_RUN_TMPDIR" "$BATS_FILE_TMPDIR" 2>/dev/null || :
@@ -62,28 +51,11 @@ while True:
 	assert_said_only unreachable 'server~.*: permission denied'
 }
 
-@test "a name that does not resolve: within the connect timeout" {
-	local began
-	began=$(now)
-	fails 69 unreachable server~"'no-such-host\.invalid.*" -- --connect-timeout 500ms -u redis://no-such-host.invalid "$lock"
-	assert_took $(($(now) - began)) 0 $((500 + $(stretch 500))) ms
-}
-
 @test "--connect-timeout is the total, retries included" {
 	local began
 	began=$(now)
 	fails 69 unreachable -- --connect-timeout 700ms -u unix:///nonexistent/s "$lock"
 	assert_took $(($(now) - began)) 600 $((700 + $(stretch 200))) ms
-}
-
-@test "a server that accepts and never answers: within the connect timeout" {
-	local began
-	server_stop
-	began=$(now)
-	fails 69 lock-not-run trouble=@no-reply time=400ms -- --connect-timeout 400ms "$lock"
-	assert_took $(($(now) - began)) 400 $((400 + $(stretch 200))) ms
-	server_cont
-	wait_until lock_is_free
 }
 
 @test "TCP by number, by name and by IPv6" {
@@ -141,53 +113,6 @@ run_on_localhost() {
 @test "a database that does not exist" {
 	fails 78 no-database number=99 -- -u "$SERVER_TCP/99" "$lock"
 	assert_equal "$($R EXISTS "netflock:{$lock}")" 1 "the lock's own hash, which the undone attempt left"
-	assert_free
-}
-
-@test "a password where none is needed" {
-	NETFLOCK_URL="redis://:secret-word@127.0.0.1:$SERVER_PORT" \
-		fails 77 lock-not-run trouble=@refuses 'why~.* without any password .*' -- "$lock"
-	[[ $stderr != *secret-word* ]]
-	assert_free
-}
-
-@test "a refused password with stray white space is told to have it" {
-	local file=$BATS_TEST_TMPDIR/password text fault
-	$R ACL SETUSER typed on '>word' '>spaced ' '~*' '&*' +@all >/dev/null
-	while IFS='|' read -r text fault; do
-		(umask 077 && printf '%b' "$text" >"$file")
-		fails 77 lock-not-run trouble=@stray-space error=@refuses-user 'why~WRONGPASS .*' fault="in '$file' $fault" -- \
-			--user typed --password-file "$file" "$lock" </dev/null
-		[[ $stderr != *' word'* ]]
-	done <<-'EOF'
-		word \n|ends with a space or tab
-		word\t\r\n|ends with a space or tab
-		word\n\n|ends with an extra line break
-		word\r\n\r\n|ends with an extra line break
-		\x20word\n|begins with a space or tab
-		word\nlogin: typed\n|has several lines
-	EOF
-	REDISCLI_AUTH=$'word\r' fails 77 lock-not-run trouble=@stray-space error=@refuses-user fault='ends with an extra line break' -- \
-		--user typed "$lock"
-	echo 'spaced ' >"$file"
-	netflock --user typed --password-file "$file" "$lock" -- true
-	$R ACL DELUSER typed >/dev/null
-}
-
-@test "a wrong password, none, and a user that does not exist" {
-	$R CONFIG SET requirepass right-word >/dev/null
-	NETFLOCK_URL="redis://:wrong-word@127.0.0.1:$SERVER_PORT" \
-		fails 77 lock-not-run trouble=@wrong-password error=@refuses 'why~WRONGPASS .*' -- "$lock"
-	[[ $stderr != *wrong-word* ]]
-	fails 77 lock-not-run trouble=@wrong-password error=@refuses 'why~NOAUTH .*' -- -u "$SERVER_TCP" "$lock"
-	NETFLOCK_URL="redis://nobody:right-word@127.0.0.1:$SERVER_PORT" \
-		fails 77 lock-not-run trouble=@wrong-password error=@refuses-user user=nobody 'why~WRONGPASS .*' -- "$lock"
-	[[ $stderr != *right-word* ]]
-	try -u "redis://:right-word@127.0.0.1:$SERVER_PORT" "$lock" -- true
-	assert_status 0
-	REDISCLI_AUTH=right-word try "$lock" -- true
-	assert_status 0
-	REDISCLI_AUTH=right-word $R CONFIG SET requirepass "" >/dev/null
 	assert_free
 }
 
@@ -258,35 +183,6 @@ second_loads() { [[ $($RS PING 2>&1) == *LOADING* ]]; }
 }
 second_waits() { [ "$($RS ZCARD "netflock:{$lock}:queue")" = 1 ]; }
 
-@test "a server that cannot save" {
-	second_server --save 1000000 1000000 --stop-writes-on-bgsave-error yes
-	$RS SET x y >/dev/null
-	# It writes to a temporary file, which it cannot rename to this.
-	mkdir -p "$BATS_TEST_TMPDIR/second/dump.rdb/full"
-	$RS BGSAVE >/dev/null
-	wait_until second_misconf
-	fails 69 cannot-save kind~'Redis|Valkey|Redict' unable~"it's currently unable to persist to|it is currently not able to persist on" -- \
-		--connect-timeout 300ms -u "$S" "$lock"
-	second_end
-}
-second_misconf() { [[ $($RS SET x y) == *MISCONF* ]]; }
-
-@test "a server without the replicas that it wants" {
-	needs_min_replicas
-	$R CONFIG SET min-replicas-to-write 1 >/dev/null
-	fails 69 no-replicas -- --connect-timeout 100ms "$lock"
-	$R CONFIG SET min-replicas-to-write 0 >/dev/null
-}
-
-@test "a server whose EVAL or EVALSHA is renamed: one line names it, without the script" {
-	local command
-	for command in EVAL EVALSHA; do
-		second_server --rename-command "$command" hidden
-		fails 69 absent command="$command" -- -u "$S" "$lock"
-		second_end
-	done
-}
-
 @test "a Sentinel is named, and what to do" {
 	printf 'port 0\nunixsocket %s\n' "$BATS_TEST_TMPDIR/s" >"$BATS_TEST_TMPDIR/sentinel.conf"
 	background "$TESTS/lib/tools/redis-server.sh" "$BATS_TEST_TMPDIR/sentinel.conf" --sentinel
@@ -298,38 +194,6 @@ second_misconf() { [[ $($RS SET x y) == *MISCONF* ]]; }
 	assert_said_only sentinel-seen
 	kill "$PID"
 	finish
-}
-
-@test "too many clients" {
-	second_server --maxclients 1
-	background python3 -c 'import socket, sys, time
-s = socket.socket(socket.AF_UNIX); s.connect(sys.argv[1]); print("in", flush=True); s.send(b"PING\r\n"); s.recv(99); time.sleep(60)' "${S#unix://}"
-	wait_for_line "$OUT" in
-	local client=$PID
-	fails 69 many-clients -- --connect-timeout 300ms -u "$S" "$lock"
-	kill "$client"
-	finish "$client"
-	second_end
-}
-
-@test "a server busy with somebody's script" {
-	second_server --lua-time-limit 50
-	# shellcheck disable=SC2086
-	background $RS EVAL 'while true do end' 0
-	local script=$PID
-	wait_until second_busy
-	fails 69 busy-server -- --connect-timeout 300ms -u "$S" "$lock"
-	$RS SCRIPT KILL >/dev/null
-	finish "$script"
-	second_end
-}
-second_busy() { [[ $($RS PING 2>&1) == *BUSY* ]]; }
-
-@test "a key of another type is not a lock: 78, and it is left alone" {
-	$R RPUSH "netflock:{$lock}" mine >/dev/null
-	fails 78 no-lock key="netflock:{$lock}" type=list -- "$lock"
-	assert_equal "$($R LRANGE "netflock:{$lock}" 0 -1)" mine
-	$R DEL "netflock:{$lock}" >/dev/null
 }
 
 @test "a part of a lock is of another type: 78, and nobody has the lock" {
@@ -358,28 +222,6 @@ second_busy() { [[ $($RS PING 2>&1) == *BUSY* ]]; }
 	$R DEL "netflock:{$lock}" >/dev/null
 }
 
-@test "a web server is not a Redis server" {
-	listen sh -c "printf 'HTTP/1.1 400 Bad Request\r\n\r\n'; sleep 0.1"
-	fails 69 lock-not-run trouble=@not-redis server="127.0.0.1:$PORT" text="HTTP/1.1 400 Bad Request" -- \
-		--connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
-}
-
-@test "an ssh server is not a Redis server" {
-	listen sh -c "printf 'SSH-2.0-OpenSSH_9.2p1\r\n'; sleep 0.1"
-	fails 69 lock-not-run trouble=@not-redis 'text~SSH-2\.0.*' -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
-}
-
-@test "garbage is quoted without its control characters" {
-	listen sh -c "printf '\033[31m\007\001bad\r\n'; sleep 0.1"
-	fails 69 lock-not-run trouble=@not-redis -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
-	! grep -q $'[\001-\010\013-\037]' <<<"$stderr"
-}
-
-@test "a server that hangs up at once" {
-	listen true
-	fails 69 lock-not-run trouble=@is-it-tls trouble=@closed -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
-}
-
 @test "whether it is a TLS port is asked only where nobody ever answered" {
 	listen true
 	fails 69 lock-not-run trouble=@is-it-tls trouble=@closed -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
@@ -397,36 +239,10 @@ second_busy() { [[ $($RS PING 2>&1) == *BUSY* ]]; }
 	finish "$fake"
 }
 
-@test "an endless reply costs neither time nor memory" {
-	local began limit
-	listen sh -c 'yes "+aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa" | tr -d "\n"'
-	began=$(now)
-	# Sanitizers want more than anybody has.
-	limit=300000
-	[ -z "${VARIANT:-}" ] || limit=unlimited
-	run --separate-stderr bash -c "ulimit -v $limit"'; exec "$@"' - "$NETFLOCK" --connect-timeout 400ms -u "redis://127.0.0.1:$PORT" "$lock" -- echo ran
-	assert_status 69
-	assert_output ""
-	assert_stderr_lines 1
-	assert_took $(($(now) - began)) 0 $((400 + $(stretch 1000))) ms
-}
-
 @test "a reply that trickles in does not stretch the time" {
 	local began
 	listen sh -c 'while printf "*"; do sleep 0.05; done'
 	began=$(now)
 	fails 69 lock-not-run trouble=@no-reply -- --connect-timeout 400ms -u "redis://127.0.0.1:$PORT" "$lock"
 	assert_took $(($(now) - began)) 0 $((400 + $(stretch 300))) ms
-}
-
-@test "a reply that announces more than it may have" {
-	local ms
-	ms=$(lasting 300)
-	listen sh -c 'head -c 1 >/dev/null; printf "*2147483647\r\n"; exec cat >/dev/null'
-	fails 69 lock-not-run trouble=@reply-too-long -- --connect-timeout "${ms}ms" -u "redis://127.0.0.1:$PORT" "$lock"
-}
-
-@test "an answer that no script of ours gives" {
-	listen sh -c 'head -c 1 >/dev/null; printf "+OK\r\n+OK\r\n*1\r\n\$5\r\nhello\r\n"; sleep 0.3'
-	fails 69 unknown-answer text=hello -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
 }

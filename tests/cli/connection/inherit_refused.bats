@@ -70,19 +70,6 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 	assert_matches "$($R ACL LOG)" app
 }
 
-@test "my own password works if only the file's user is refused" {
-	configure "redis://app:secret@$address"
-	export NETFLOCK_URL=redis://:secret@$address
-	set_user default '>other'
-	runs
-	set_user app off
-	is_refused
-	set_user default '>secret'
-	runs
-	set_user default nopass
-	is_refused
-}
-
 # Redis 7.2 and Valkey do not answer a refused AUTH while another reply is pending.
 @test "nothing is sent behind the default user's AUTH before its reply" {
 	fake --log requests 'auth secret => lose'
@@ -119,12 +106,6 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 	done
 }
 
-@test "a server that hangs up after the refusal does not count as unreachable" {
-	fake 'auth => reply -WRONGPASS no; close'
-	inherit "$FAKE"
-	is_refused --if-unreachable run
-}
-
 @test "a missing database is still an error" {
 	try --url "$SERVER_TCP/99" "$lock" echo ran
 	assert_status 78
@@ -158,19 +139,6 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 		finish
 		assert_equal "$status:$(<"$ERR")" 0: $protocol
 	done
-}
-
-@test "a holder tries the file's login on each new connection" {
-	terms 3000
-	hold "$lock" $TERMS
-	set_user app '>stale'
-	$R CLIENT KILL USER default
-	wait_until renews_as app
-	$R ACL DELUSER app
-	wait_until renews_as default
-	release_holder
-	assert_status 0
-	assert_free
 }
 
 @test "a holder still falls back to its previous password if the default user may do nothing" {

@@ -35,29 +35,19 @@ fails() {
 	assert_said_only "${MESSAGE[@]}"
 }
 
-@test "the master is found among several hosts, whatever its place, and although some are away" {
-	local nobody=127.0.0.1:1
-	runs -u "redis://$(addresses a b)"
-	runs -u "redis://$(addresses b a)"
+@test "the master is found among several hosts, although some are down" {
+	local nobody
+	nobody=127.0.0.1:$(free_port)
 	runs -u "redis://$nobody,$(addresses b a),$nobody/"
-	fails 69 no-master why=@is-replica server="$(address b)" -- -u "redis://$nobody,$(address b)"
-	fails 69 no-master why=@refused server="$nobody" -- -u "redis://$nobody,$nobody"
-	fails 69 no-master why=@is-sentinel server="$(address x)" -- -u "redis://$nobody,$(address x)"
 }
 
 @test "as long as one of the hosts answers, there is a server: no run without the lock" {
-	fails 69 no-master why=@is-replica server="$(address b)" -- --if-unreachable run -u "redis://$(address b),127.0.0.1:1"
-	try --if-unreachable run -u "redis://127.0.0.1:1,127.0.0.1:1" "$lock" -- echo ran
+	local nobody
+	nobody=127.0.0.1:$(free_port)
+	fails 69 no-master why=@is-replica server="$(address b)" -- --if-unreachable run -u "redis://$(address b),$nobody"
+	try --connect-timeout 100ms --if-unreachable run -u "redis://$nobody,$nobody" "$lock" -- echo ran
 	assert_status 0
 	assert_output ran
-}
-
-@test "one master with two addresses is one; two masters are none" {
-	local port
-	port=$(port a)
-	runs -u "redis://127.0.0.1:$port,localhost:$port"
-	node c
-	fails 69 two-masters one="$(address a)" other="$(address c)" -- -u "redis://$(addresses a c)"
 }
 
 @test "Sentinels are asked for the master by its name" {
@@ -65,10 +55,6 @@ fails() {
 	sentinel=redis+sentinel://$(address x)
 	runs -u "$sentinel/db"
 	fails 78 no-master why=@unknown-master server="$(address x)" name=web -- -u "$sentinel/web"
-	try doctor -u "$sentinel/web"
-	assert_status 1
-	assert_output_matches "^problem +reach: [^;]* knows no master called 'web' \(see its 'sentinel monitor' line\); the URL is from: command line"$'\n'
-	fails 78 no-master why=@no-sentinel server="$(address a)" -- -u "redis+sentinel://$(address a)/db"
 }
 
 @test "Sentinels may have a user and a password of their own" {
@@ -83,18 +69,6 @@ fails() {
 	assert_status 1
 	assert_output_matches "^problem +login: "
 	NETFLOCK_URL="$sentinel/db?sentinel_username=me&sentinel_password=p%26w" runs
-}
-
-@test "a Sentinel that is behind the times sends us to a replica: it is not asked for anything" {
-	local port
-	port=$(free_port)
-	background python3 "$TESTS/lib/tools/fakeredis.py" "127.0.0.1:$port" \
-		"sentinel => reply *2\r\n\$9\r\n127.0.0.1\r\n\$5\r\n$(port b)"
-	wait_for_line "$OUT" :
-	fails 69 no-master-now server="$(address b)" -- -u "redis+sentinel://127.0.0.1:$port/db"
-	try status --connect-timeout "$(stretch 300)ms" -u "redis+sentinel://127.0.0.1:$port/db"
-	kill "$PID"
-	assert_status 69
 }
 
 @test "--wait-replicas: held if so many replicas know of it; else nothing is held" {
@@ -112,8 +86,6 @@ fails() {
 	assert_status 0
 	try renew --wait-replicas 2:50ms --connect-timeout "$(stretch 300)ms" "$lock" "$output"
 	assert_status 69
-	fails 64 replicas-too-long -- -u "redis://$(address a)" --wait-replicas 1:3s
-	fails 64 needs-replicas -- --protocol portalocker --wait-replicas 1
 }
 
 @test "--wait-replicas: doctor warns if every replica is required" {

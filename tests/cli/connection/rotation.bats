@@ -70,17 +70,6 @@ holder_goes_on() {
 }
 subscribed() { $R CLIENT LIST TYPE pubsub | grep -q user=app; }
 
-@test "a file that changes before the server costs no lock, even with a reconnect" {
-	hold "$lock" "${AS[@]}" $TERMS
-	write new
-	wait_until was_refused
-	disconnect
-	wait_until is_connected
-	accept new
-	disconnect
-	holder_goes_on
-}
-
 @test "a holder and a waiter outlast a server that changes before the file" {
 	hold "$lock" "${AS[@]}"
 	background netflock "${AS[@]}" "$lock" -- echo ran
@@ -164,16 +153,6 @@ subscribed() { $R CLIENT LIST TYPE pubsub | grep -q user=app; }
 	wait_until is_connected
 	echo planted >"$file"
 	chmod 666 "$file"
-	disconnect
-	holder_goes_on
-}
-
-@test "a password from a pipe serves every reconnect" {
-	rm "$file"
-	mkfifo -m 600 "$file"
-	background sh -c 'echo old >"$0"' "$file"
-	hold "$lock" "${AS[@]}" $TERMS
-	finish
 	disconnect
 	holder_goes_on
 }

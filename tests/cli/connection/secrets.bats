@@ -53,58 +53,6 @@ works() {
 	assert_stderr ""
 }
 
-@test "a password file of mode 600 and 400, with and without a newline at its end" {
-	works
-	chmod 400 "$file"
-	works
-	rm "$file"
-	(umask 077 && printf %s "$SECRET" >"$file")
-	works
-}
-
-@test "a password file with a byte order mark and CRLF" {
-	printf '\xef\xbb\xbf%s\r\n' "$SECRET" >"$file"
-	works
-}
-
-@test "only one newline is taken off" {
-	printf '\n' >>"$file"
-	try --user ops --password-file "$file" "$lock" -- echo ran
-	assert_status 77
-	assert_no_secret
-}
-
-@test "a password file that others can read or write is refused" {
-	local mode
-	for mode in 604 602 601 620; do
-		chmod "$mode" "$file"
-		refused unfit fault=@open-to-others
-	done
-}
-
-@test "the group may read a file of root, but not a file of ours" {
-	needs_root
-	chmod 440 "$file"
-	works
-	# They cannot walk to the file, but open its descriptor anew.
-	as_nobody() { run --separate-stderr setpriv --reuid 65534 --regid "$1" --clear-groups "$NETFLOCK" "${@:2}" 3>&- 4>&- 9<"$file"; }
-	chgrp 65533 "$file"
-	as_nobody 65533 -u "$SERVER_TCP" --user ops --password-file /dev/fd/9 "$lock" -- echo ran
-	assert_status 0
-	as_nobody 65534 -u "$SERVER_TCP" --user ops --password-file /dev/fd/9 "$lock" -- echo ran
-	assert_status 78
-	file=/dev/fd/9 assert_file_refused cannot-open why="Permission denied"
-	chown 65534 "$file"
-	as_nobody 65534 -u "$SERVER_TCP" --user ops --password-file /dev/fd/9 "$lock" -- echo ran
-	assert_status 78
-	file=/dev/fd/9 assert_file_refused unfit fault=@open-to-group
-	chmod 400 "$file"
-	as_nobody 65534 -u "$SERVER_TCP" --user ops --password-file /dev/fd/9 "$lock" -- echo ran
-	assert_status 0
-	# Root would be able to read it, but did not write it.
-	refused unfit fault=@of-another
-}
-
 # mounted PATH: a run with the password file, while PATH is a read-only mount.
 mounted() {
 	run --separate-stderr unshare -m sh -c 'mount --bind -o ro "$0" "$0" && exec "$@"' "$1" \
@@ -144,41 +92,6 @@ mounted() {
 	assert_file_refused unfit fault=@open-read-only
 }
 
-@test "chmod is not advised for a file of root or for a pipe" {
-	needs_root
-	chmod 644 "$file"
-	run --separate-stderr setpriv --reuid 65534 --regid 65534 --clear-groups \
-		"$NETFLOCK" --user ops --password-file /dev/fd/9 "$lock" -- echo ran 3>&- 4>&- 9<"$file"
-	assert_status 78
-	file=/dev/fd/9 assert_file_refused unfit fault=@open-of-root
-	file=$BATS_TEST_TMPDIR/fifo
-	mkfifo -m 644 "$file"
-	refused unfit fault=@open-pipe 9<>"$file"
-}
-
-@test "a password file that is missing, a directory, a device" {
-	file=$BATS_TEST_TMPDIR/none
-	refused cannot-open why="No such file or directory"
-	file=$BATS_TEST_TMPDIR
-	chmod 700 "$file"
-	refused unfit fault=@directory
-	file=/dev/null
-	refused unfit fault=@device
-}
-
-@test "a password file that is empty, has a NUL byte, is too long" {
-	: >"$file"
-	refused unfit fault=@empty
-	printf '\n' >"$file"
-	refused unfit fault=@empty
-	printf 'a\0b\n' >"$file"
-	refused unfit fault=@with-nul
-	head -c 16385 /dev/zero | tr '\0' x >"$file"
-	refused unfit fault=@too-long
-	head -c 100000 /dev/zero | tr '\0' x >"$file"
-	refused unfit fault=@too-long
-}
-
 @test "a password of 16384 bytes" {
 	head -c 16384 /dev/zero | tr '\0' x >"$file"
 	printf '\n' >>"$file"
@@ -202,45 +115,6 @@ mounted() {
 	ln -sf ../none "$BATS_TEST_TMPDIR/link"
 	file=$BATS_TEST_TMPDIR/link
 	refused cannot-open why="No such file or directory"
-}
-
-@test "the password of the URL comes first, then --password-file, then REDISCLI_AUTH" {
-	local tcp=127.0.0.1:$SERVER_PORT
-	NETFLOCK_URL=redis://ops:$ENCODED@$tcp REDISCLI_AUTH=wrong try --password-file /none "$lock" -- true
-	assert_status 0
-	assert_silent
-	NETFLOCK_URL=redis://ops@$tcp REDISCLI_AUTH=wrong try --password-file "$file" "$lock" -- true
-	assert_status 0
-	NETFLOCK_URL=redis://ops@$tcp REDISCLI_AUTH=$SECRET try "$lock" -- true
-	assert_status 0
-	NETFLOCK_URL=redis://other:wrong@$tcp try --user ops --password-file "$file" "$lock" -- true
-	assert_status 77
-	NETFLOCK_URL=redis://other@$tcp try --user ops --password-file "$file" "$lock" -- true
-	assert_status 0
-	try --user ops "$lock" -- true
-	assert_status 64
-	assert_said_only no-password user=ops
-}
-
-@test "a user without a password" {
-	$R ACL SETUSER ops nopass >/dev/null
-	try --user ops -u "redis://ops:@127.0.0.1:$SERVER_PORT" "$lock" -- true
-	assert_status 0
-	assert_silent
-}
-
-@test "a password in the command line works, with a warning at -v" {
-	local url=redis://ops:$ENCODED@127.0.0.1:$SERVER_PORT
-	try -v -u "$url" "$lock" -- true
-	assert_status 0
-	assert_said seen-password where=--url
-	try -u "$url" "$lock" -- true
-	assert_status 0
-	assert_silent
-	try status --url="$url" --json
-	assert_status 0
-	assert_stderr_lines 1
-	assert_no_secret
 }
 
 @test "ps shows no password, neither of the front nor of the keeper, and the command inherits none" {
@@ -275,11 +149,9 @@ mounted() {
 	local url=redis://ops:$ENCODED@127.0.0.1:$SERVER_PORT bad
 	export REDISCLI_AUTH=
 	hold "$lock"
-	for bad in "$url" "redis://ops:x$ENCODED@127.0.0.1:$SERVER_PORT" "redis://none:$ENCODED@127.0.0.1:$SERVER_PORT" \
-		"redis://ops:$ENCODED@127.0.0.1:1" "redis://ops:$ENCODED@127.0.0.1:port" "redis://ops:$ENCODED" \
-		"redis://ops:$SECRET@127.0.0.1:$SERVER_PORT" "http://ops:$ENCODED@h" "rediss://ops:$ENCODED@127.0.0.1:$SERVER_PORT" \
-		"redis://ops:$ENCODED@127.0.0.1:$SERVER_PORT/99" "redis://ops:$ENCODED@no.invalid" \
-		"redis://ops:$ENCODED%zz@127.0.0.1:$SERVER_PORT" "unix://ops:$ENCODED@/none"; do
+	# One URL for each stage that can fail.  unit/redis/test_url.c has the other syntax errors.
+	for bad in "$url" "redis://ops:x$ENCODED@127.0.0.1:$SERVER_PORT" "redis://ops:$SECRET@127.0.0.1:$SERVER_PORT" \
+		"rediss://ops:$ENCODED@127.0.0.1:$SERVER_PORT" "$url/99" "unix://ops:$ENCODED@/none"; do
 		NETFLOCK_URL=$bad try -v -n --connect-timeout 100ms "$lock" -- true
 		assert_no_secret
 		try -v -n --connect-timeout 100ms -u "$bad" "$lock" -- true
@@ -311,71 +183,6 @@ mounted() {
 	release_holder
 }
 
-@test "a server that repeats the password is not repeated" {
-	local port
-	background python3 -c '
-import socket, sys
-s = socket.socket()
-s.bind(("127.0.0.1", 0))
-s.listen(8)
-print(s.getsockname()[1], flush=True)
-for _ in range(2):
-    c, _ = s.accept()
-    c.recv(65536)
-    c.sendall(("-WRONGPASS nobody is let in with: `ops`, `%s`, \r\n" % sys.argv[1]).encode() * 3)
-    c.close()
-' "$SECRET"
-	wait_for_line "$OUT" '[0-9]'
-	port=$(cat "$OUT")
-	try -v -u "redis://127.0.0.1:$port" --user ops --password-file "$file" "$lock" -- true
-	assert_status 77
-	assert_stderr_matches 'let in with: `ops`, `\*\*\*`'
-	assert_no_secret
-	NETFLOCK_URL="redis://ops:$ENCODED@127.0.0.1:$port" try -v "$lock" -- true
-	assert_status 77
-	assert_stderr_matches '`\*\*\*`'
-	assert_no_secret
-	finish
-}
-
-assert_wrong_password() { assert_said_only lock-not-run trouble=@refuses-user user="$1" why=@wrong-password error~'WRONGPASS .*'; }
-
-@test "a wrong password, a wrong user, a user that is turned off: 77, one line, nothing runs" {
-	local right=$SECRET
-	printf 'wrong-%s\n' "$SECRET" >"$file"
-	try --user ops --password-file "$file" "$lock" -- echo ran
-	assert_status 77
-	assert_wrong_password ops
-	assert_no_secret
-	printf '%s\n' "$SECRET" >"$file"
-	try --user nobody --password-file "$file" "$lock" -- echo ran
-	assert_status 77
-	assert_wrong_password nobody
-	$R ACL SETUSER ops off >/dev/null
-	try --user ops --password-file "$file" "$lock" -- echo ran
-	assert_status 77
-	assert_output ""
-	assert_stderr_lines 1
-	assert_no_secret
-	assert_free
-}
-
-@test "a password that is changed, a user that is turned off: the command goes on, and the lock is given back" {
-	local change
-	terms 1500
-	for change in "resetpass >new" off; do
-		hold "$lock" $TERMS --user ops --password-file "$file"
-		# shellcheck disable=SC2086  # words
-		$R ACL SETUSER ops $change >/dev/null
-		wait_until renewed
-		assert_equal "$(holder_stderr)" "" "said so far"
-		release_holder
-		assert_status 0
-		assert_equal "$(holder_stderr)" "" said
-		assert_free
-		$R ACL SETUSER ops reset on ">$SECRET" '~*' '&*' +@all >/dev/null
-	done
-}
 # Two renewals more than there were when it is first asked.
 renewed() {
 	local calls

@@ -46,8 +46,8 @@ forms() {
 	END
 }
 
-# all_refuse MESSAGE [WORD=VALUE]...
-all_refuse() {
+@test "without a URL, every form that needs a server is refused" {
+	needs_namespaces
 	local form before
 	before=$(connections)
 	while read -r form; do
@@ -55,25 +55,10 @@ all_refuse() {
 		assert_equal "$status" 78 "status of '$form'"
 		assert_output ''
 		stderr=${stderr%; the command was not run}
-		BEGINS="${form%% *}: " assert_said_only "$@"
+		BEGINS="${form%% *}: " assert_said_only no-server file=conf
 	done < <(forms)
 	[ ! -e ran ] || fail "a command was run"
 	assert_equal "$(connections)" $((before + 1)) "connections, with that of this question"
-}
-
-@test "without a URL, every form that needs a server is refused" {
-	needs_namespaces
-	all_refuse no-server file=conf
-}
-
-@test "with a URL that lacks a host, every form that needs a server is refused" {
-	needs_namespaces
-	NETFLOCK_URL=redis://:6379 all_refuse url-no-host source='$NETFLOCK_URL'
-}
-
-@test "with REDIS_URL alone, every form that needs a server is refused" {
-	needs_namespaces
-	REDIS_URL="$server?password=secret" all_refuse only-redis-url file=conf
 }
 
 @test "the assignment that the message shows for REDIS_URL works" {

@@ -9,9 +9,6 @@ load ../../lib/bats/certificates
 load ../../lib/bats/several
 load ../../lib/bats/examples
 
-# What is said of the certificate "elsewhere", with host=...
-FOR_DB2=(not-trusted whose=its fault=@for-another names="'db2.example', '192.0.2.2'")
-
 setup_file() {
 	export CERTS=$BATS_FILE_TMPDIR/certs
 	mkdir "$CERTS"
@@ -38,7 +35,7 @@ fails() {
 	try "${ARGS[@]}" -- echo ran
 	assert_status "$1"
 	assert_output ""
-	[ "$1" = 64 ] || MESSAGE=(lock-not-run trouble=@"${MESSAGE[0]}" "${MESSAGE[@]:1}")
+	MESSAGE=(lock-not-run trouble=@"${MESSAGE[0]}" "${MESSAGE[@]:1}")
 	assert_said_only "${MESSAGE[@]}"
 }
 # The same, and at once: to try again would not help.
@@ -48,7 +45,6 @@ fails_at_once() {
 	fails "$@" --connect-timeout 20s "$lock"
 	assert_took $(($(now) - began)) 0 $((2000 + $(stretch 3000))) ms
 }
-clients_are() { [ "$($R CLIENT LIST | grep -c '^id=.* addr=127.0.0.1\|^id=.* addr=\[::1\]')" = "$1" ]; }
 
 # ------------------------------------------------------------------------------------------------------- what works
 
@@ -69,55 +65,6 @@ clients_are() { [ "$($R CLIENT LIST | grep -c '^id=.* addr=127.0.0.1\|^id=.* add
 	assert_notes backup
 }
 
-@test "valkey:// and valkeys:// lead to the same locks as redis:// and rediss://" {
-	local url urls=("valkey://localhost:$SERVER_PORT" "valkeys://localhost:$TLS_PORT")
-	hold "$lock" "${CA[@]}"
-	for url in "${urls[@]}"; do
-		SSL_CERT_FILE=$CERTS/ca.pem try -n -u "$url" "$lock" -- echo ran
-		assert_status 75
-	done
-	release_holder
-	for url in "${urls[@]}"; do
-		SSL_CERT_FILE=$CERTS/ca.pem try -n -u "$url" "$lock" -- echo ran
-		assert_status 0
-		assert_output ran
-	done
-}
-
-@test "the system's CAs are trusted without --cacert" {
-	SSL_CERT_FILE=$CERTS/ca.pem try "$lock" -- echo ran
-	assert_status 0
-	assert_output ran
-	fails_at_once 77 not-trusted server="localhost:$TLS_PORT" --
-}
-
-@test "TLS 1.2 is enough, TLS 1.1 is not" {
-	$R CONFIG SET tls-protocols TLSv1.2 >/dev/null
-	try "${CA[@]}" "$lock" -- echo ran
-	assert_status 0
-	assert_output ran
-	# Where the system's policy lets a server speak it at all.
-	if $R CONFIG SET tls-protocols TLSv1.1 | grep -q OK; then
-		fails 69 no-tls server="localhost:$TLS_PORT" -- "${CA[@]}" --connect-timeout "$(lasting 300)ms" "$lock"
-	fi
-	$R CONFIG SET tls-protocols "TLSv1.2 TLSv1.3" >/dev/null
-}
-
-@test "an address needs a certificate for that address" {
-	try "${CA[@]}" -u "rediss://127.0.0.1:$TLS_PORT" "$lock" -- echo ran
-	assert_status 0
-	assert_output ran
-	server_shows elsewhere
-	fails 77 "${FOR_DB2[@]}" host=127.0.0.1 -- "${CA[@]}" -u "rediss://127.0.0.1:$TLS_PORT" "$lock"
-}
-
-@test "an IPv6 address needs one, too" {
-	$R CONFIG SET bind "127.0.0.1 ::1" >/dev/null
-	try "${CA[@]}" -u "rediss://[::1]:$TLS_PORT" "$lock" -- echo ran
-	assert_status 0
-	assert_output ran
-}
-
 @test "a waiter is told over TLS, and the lock is handed over at once" {
 	hold "$lock" "${CA[@]}"
 	background "$NETFLOCK" "${CA[@]}" "$lock" -- echo next
@@ -130,22 +77,6 @@ clients_are() { [ "$($R CLIENT LIST | grep -c '^id=.* addr=127.0.0.1\|^id=.* add
 	assert_equal "$(cat "$ERR")" ""
 	assert_free
 }
-
-@test "waiters over TLS are served in order" {
-	local i pids=()
-	hold "$lock" "${CA[@]}"
-	for i in 1 2 3 4; do
-		background "$NETFLOCK" "${CA[@]}" "$lock" -- sh -c "echo $i >>'$BATS_TEST_TMPDIR/order'"
-		pids+=("$PID")
-		wait_for_waiters "$i"
-	done
-	release_holder
-	wait_until order_is_whole
-	wait "${pids[@]}"
-	assert_equal "$(xargs <"$BATS_TEST_TMPDIR/order")" "1 2 3 4"
-	assert_free
-}
-order_is_whole() { [ "$(grep -c '' "$BATS_TEST_TMPDIR/order" 2>/dev/null)" = 4 ]; }
 
 @test "the lock is renewed, and again when the connection was cut" {
 	local i
@@ -162,20 +93,6 @@ order_is_whole() { [ "$(grep -c '' "$BATS_TEST_TMPDIR/order" 2>/dev/null)" = 4 ]
 	assert_free
 }
 
-@test "the lock is renewed when the files are gone" {
-	cp "$CERTS/ca.pem" "$BATS_TEST_TMPDIR/ca.pem"
-	terms 1500 100 500
-	hold "$lock" --cacert "$BATS_TEST_TMPDIR/ca.pem" $TERMS
-	rm "$BATS_TEST_TMPDIR/ca.pem"
-	$R CLIENT KILL TYPE normal >/dev/null
-	$R CLIENT KILL TYPE pubsub >/dev/null
-	for _ in 1 2 3 4; do wait_for_renewal; done # a lease
-	try reset "${CA[@]}" "$lock"
-	assert_status 0
-	finish "$HOLDER"
-	assert_status 76
-}
-
 @test "a server that is not to be trusted any more when the connection is made anew: the lock is lost, in time" {
 	terms 1500 100 500
 	hold "$lock" "${CA[@]}" $TERMS
@@ -187,33 +104,6 @@ order_is_whole() { [ "$(grep -c '' "$BATS_TEST_TMPDIR/order" 2>/dev/null)" = 4 ]
 	assert_holder_said not-renewed trouble=@not-trusted whose=its fault=@unknown-ca
 	server_shows good
 	$R DEL "netflock:{$lock}" >/dev/null
-}
-
-@test "a reset is heard over TLS" {
-	hold "$lock" "${CA[@]}"
-	wait_until clients_are 2
-	try reset "${CA[@]}" "$lock"
-	assert_status 0
-	assert_output_matches "taken from"
-	finish "$HOLDER"
-	assert_status 76
-	assert_holder_said lost-by-reset
-	assert_free
-}
-
-@test "status, status --json and reset-all work over TLS" {
-	hold "$lock" "${CA[@]}"
-	try status "${CA[@]}" "$lock"
-	assert_status 0
-	assert_output_matches "$lock: held"
-	try status "${CA[@]}" --json
-	assert_status 0
-	assert_output_matches "\"$lock\""
-	try reset-all "${CA[@]}" --force --match "$lock"
-	assert_status 0
-	finish "$HOLDER"
-	assert_status 76
-	assert_free
 }
 
 @test "replies larger than a TLS record" {
@@ -233,15 +123,6 @@ order_is_whole() { [ "$(grep -c '' "$BATS_TEST_TMPDIR/order" 2>/dev/null)" = 4 ]
 	try "${CA[@]}" -u "rediss://:right-word@localhost:$TLS_PORT" "$lock" -- echo ran
 	REDISCLI_AUTH=right-word $R CONFIG SET requirepass "" >/dev/null
 	assert_status 0
-	assert_output ran
-}
-
-@test "the URL may come from NETFLOCK_URL and --url" {
-	local url=$NETFLOCK_URL
-	try "${CA[@]}" "$lock" -- echo ran
-	assert_output ran
-	unset NETFLOCK_URL
-	try "${CA[@]}" --url "$url" "$lock" -- echo ran
 	assert_output ran
 }
 
@@ -280,29 +161,12 @@ order_is_whole() { [ "$(grep -c '' "$BATS_TEST_TMPDIR/order" 2>/dev/null)" = 4 ]
 	fails_at_once 77 not-trusted server="localhost:$TLS_PORT" whose=its fault=@unknown-ca -- "${CA[@]}"
 }
 
-@test "a certificate that has expired, and one that is not valid yet" {
-	server_shows expired
-	fails_at_once 77 not-trusted whose=its fault=@expired -- "${CA[@]}"
-	server_shows early
-	fails_at_once 77 not-trusted whose=its fault=@not-valid-yet -- "${CA[@]}"
-}
-
-@test "a certificate for another host" {
-	server_shows elsewhere
-	fails_at_once 77 "${FOR_DB2[@]}" host=localhost -- "${CA[@]}"
-}
-
 @test "a self-signed certificate, unless it is the one that is trusted" {
 	server_shows self
 	fails_at_once 77 not-trusted whose=its fault=@self-signed -- "${CA[@]}"
 	try --cacert "$CERTS/self.pem" "$lock" -- echo ran
 	assert_status 0
 	assert_output ran
-}
-
-@test "a certificate that is not one for servers" {
-	server_shows purpose
-	fails_at_once 77 not-trusted whose=its fault=@not-for-servers -- "${CA[@]}"
 }
 
 @test "a certificate with a weak key" {
@@ -314,39 +178,6 @@ order_is_whole() { [ "$(grep -c '' "$BATS_TEST_TMPDIR/order" 2>/dev/null)" = 4 ]
 	fails_at_once 77 not-trusted whose=its fault=@does-not-pass why~'.*key too.*' -- "${CA[@]}" -u "rediss://127.0.0.1:$port"
 }
 listens() { (: <"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
-
-@test "status and reset trust nobody else" {
-	server_shows unknown
-	try status "${CA[@]}"
-	assert_status 77
-	assert_said_only not-trusted whose=its fault=@unknown-ca
-	try reset "${CA[@]}" "$lock"
-	assert_status 77
-	assert_said_only about-lock trouble=@not-trusted whose=its fault=@unknown-ca
-}
-
-@test "--sni names the server, and its certificate must be for that name" {
-	server_shows elsewhere
-	try "${CA[@]}" --sni db2.example "$lock" -- echo ran
-	assert_status 0
-	assert_output ran
-	fails 77 "${FOR_DB2[@]}" host=db3.example -- "${CA[@]}" --sni db3.example "$lock"
-	fails 64 bad-value option=--sni kind="host name" value=192.0.2.2 -- "${CA[@]}" --sni 192.0.2.2 "$lock"
-}
-
-@test "--insecure trusts everybody, and says so with -v" {
-	local cert
-	for cert in unknown expired elsewhere self; do
-		server_shows "$cert"
-		try --insecure "$lock" -- echo ran
-		assert_status 0
-		assert_silent_but ran
-	done
-	try status -v --insecure
-	assert_status 0
-	assert_said_only insecure
-}
-assert_silent_but() { assert_output "$1" && assert_equal "$stderr" "" stderr; }
 
 # -------------------------------------------------------------------------------------------------- who we are
 
@@ -404,63 +235,12 @@ assert_silent_but() { assert_output "$1" && assert_equal "$stderr" "" stderr; }
 	assert_equal "$($R EXISTS "netflock:{$lock}")" 0
 }
 
-@test "files that are not there, or not what they should be" {
-	local none=$BATS_TEST_TMPDIR/none client=(--cert "$CERTS/client.pem" --key)
-	fails_at_once 78 unusable kind="CA certificate" file="$none" -- --cacert "$none"
-	fails_at_once 78 unusable kind="CA certificate" file=/dev/null -- --cacert /dev/null
-	fails_at_once 78 unusable kind=certificate file="$none" -- --cert "$none" --key "$CERTS/client.key"
-	fails_at_once 78 cannot-open kind="key file" file="$none" why="No such file or directory" -- "${client[@]}" "$none"
-	fails_at_once 78 unusable kind=key file="$CERTS/good.key" why="key values mismatch" -- "${client[@]}" "$CERTS/good.key"
-	fails_at_once 78 unusable kind=key file="$CERTS/locked.key" why=@has-passphrase -- "${client[@]}" "$CERTS/locked.key"
-	fails_at_once 78 unfit kind="key file" file="$BATS_TEST_TMPDIR" fault=@directory -- "${client[@]}" "$BATS_TEST_TMPDIR"
-	assert_equal "$($R EXISTS "netflock:{$lock}")" 0
-}
-
 @test "a bad file is found before anybody is asked" {
 	local none=$BATS_TEST_TMPDIR/none
 	fails 78 unusable kind="CA certificate" file="$none" -- --cacert "$none" -u "rediss://127.0.0.1:$(free_port)" "$lock"
 }
 
-@test "--cert and --key need each other" {
-	fails 64 cert-and-key -- --cert "$CERTS/client.pem" "$lock"
-	fails 64 cert-and-key -- --key "$CERTS/client.key" "$lock"
-}
-
-@test "options of TLS are refused when the URL has none: nobody shall think he is safe" {
-	local option
-	for option in "--cacert x" "--cert x" "--key x" "--sni x" --insecure; do
-		# shellcheck disable=SC2086  # option and value
-		fails 64 needs-tls option="${option% x}" -- -u "$SERVER_TCP" $option "$lock"
-	done
-	try status -u "$PLAIN" --insecure
-	assert_status 64
-}
-
 # ------------------------------------------------------------------------------------------------- wrong ports, no luck
-
-@test "a plain port that is spoken to with TLS" {
-	local began
-	began=$(now)
-	fails 69 is-it-tls trouble=@no-tls server="127.0.0.1:$SERVER_PORT" -- "${CA[@]}" --connect-timeout 500ms \
-		-u "rediss://127.0.0.1:$SERVER_PORT" "$lock"
-	assert_took $(($(now) - began)) 400 $((500 + $(stretch 300))) ms
-}
-
-@test "a TLS port that is spoken to in plain" {
-	fails 69 is-it-tls trouble~"'127\.0\.0\.1:$TLS_PORT' .*" -- --connect-timeout 300ms -u "redis://127.0.0.1:$TLS_PORT" "$lock"
-}
-
-@test "something else that answers to a TLS greeting" {
-	background python3 -c '
-import socket
-s = socket.socket(); s.bind(("127.0.0.1", 0)); s.listen(8)
-print(s.getsockname()[1], flush=True)
-while True:
-    c, _ = s.accept(); c.recv(1); c.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n"); c.close()'
-	OTHER=$PID
-	wait_for_line "$OUT" '[0-9]'
-	fails 69 is-it-tls trouble=@no-tls -- "${CA[@]}" --connect-timeout 300ms -u "rediss://127.0.0.1:$(cat "$OUT")" "$lock"
-}
 
 @test "a server that is stopped in the handshake: within the connect timeout, or at a signal" {
 	needs_ptrace

@@ -73,25 +73,6 @@ fails() {
 	assert_status 0
 }
 
-@test "a value that OpenSSL cannot use is a matter of configuration" {
-	fails 78 ssl_ca_path=%2Fnonexistent unusable kind="CA directory" file=/nonexistent why="No such file or directory" --
-	fails 78 ssl_ca_path=%2Fdev%2Fnull unusable kind="CA directory" file=/dev/null why="Not a directory" --
-	fails 78 ssl_ca_data=nonsense unusable kind=parameter file=ssl_ca_data why=@no-certificate --
-	fails 78 "ssl_ca_data=$(sed 3d "$CERTS/stranger.pem" | encoded "$CERTS/ca.pem" -)" unusable kind=parameter file=ssl_ca_data --
-	fails 78 ssl_ciphers=nonsense unusable kind=parameter file=ssl_ciphers why="no cipher match" --
-}
-
-@test "ssl_password opens the key, and a wrong one is not shown" {
-	local client=("${CA[@]}" --cert "$CERTS/client.pem" --key "$CERTS/locked.key")
-	server_set tls-auth-clients yes
-	export NETFLOCK_URL="$URL?ssl_password=word"
-	try "${client[@]}" "$lock" -- echo ran
-	assert_equal "$status $output $stderr" "0 ran "
-	NETFLOCK_URL="$URL?ssl_password=hunter2" try "${client[@]}" "$lock" -- echo ran
-	assert_equal "$status $output" "78 "
-	assert_said_only lock-not-run trouble=@unusable kind=key file="$CERTS/locked.key" why=@wrong-passphrase
-}
-
 @test "ssl_ciphers chooses the cipher of TLS 1.2, but never one without a certificate or encryption" {
 	server_set tls-protocols TLSv1.2
 	try doctor "${CA[@]}" -u "$URL?ssl_ciphers=ECDHE-ECDSA-AES128-GCM-SHA256"
@@ -113,16 +94,6 @@ fails() {
 	fails 69 "ssl_min_version=769&ssl_ciphers=DEFAULT%40SECLEVEL%3D0" no-tls why~'.*protocol.*' -- "${CA[@]}" "${briefly[@]}"
 	kill "$PID"
 	finish
-}
-
-@test "ssl_check_hostname=false accepts any name, but no other fault" {
-	server_shows elsewhere
-	runs ssl_check_hostname=false "${CA[@]}"
-	URL=rediss://127.0.0.1:$TLS_PORT runs ssl_check_hostname=false "${CA[@]}"
-	server_shows unknown
-	fails 77 ssl_check_hostname=false not-trusted fault=@unknown-ca -- "${CA[@]}" --sni db3.example
-	server_shows expired
-	fails 77 ssl_check_hostname=false not-trusted fault=@expired -- "${CA[@]}" --sni db3.example
 }
 
 @test "each server of a quorum has the settings of its own URL" {

@@ -30,34 +30,20 @@ start_proxy() {
 }
 handshakes() { tail -n +2 "$HANDSHAKES" | head -n "$1" | paste -sd ' '; }
 
-start_waiter() {
+has_handshakes() { [ "$(wc -l <"$HANDSHAKES")" -gt "$1" ]; }
+
+@test "a waiter's subscription resumes the session, with TLS 1.2" {
+	start_proxy TLSv1_2
 	hold "$lock"
 	background "$NETFLOCK" "${TLS[@]}" "$lock" -- echo ran
-}
-waiter_runs() {
+	wait_until has_handshakes 2
+	assert_equal "$(handshakes 2)" "full resumed"
 	release_holder
 	finish
 	assert_equal "$status $(cat "$OUT")" "0 ran"
 }
-has_handshakes() { [ "$(wc -l <"$HANDSHAKES")" -gt "$1" ]; }
 
-resumes_with() {
-	start_proxy "$1"
-	start_waiter
-	wait_until has_handshakes 2
-	assert_equal "$(handshakes 2)" "full resumed"
-	waiter_runs
-}
-
-@test "a waiter's subscription resumes the session, with TLS 1.3" {
-	resumes_with TLSv1_3
-}
-
-@test "a waiter's subscription resumes the session, with TLS 1.2" {
-	resumes_with TLSv1_2
-}
-
-@test "after a lost connection the certificate is verified again" {
+@test "with TLS 1.3 a subscription resumes the session, but after a lost connection the certificate is verified again" {
 	start_proxy TLSv1_3
 	terms 3000 100 1000
 	hold "$lock" "${TLS[@]}" $TERMS

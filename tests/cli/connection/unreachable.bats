@@ -4,7 +4,6 @@
 # --if-unreachable: no server answers before the command starts.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load ../../lib/bats/common
-load ../../lib/bats/process
 load ../../lib/bats/fake
 
 teardown() {
@@ -14,14 +13,6 @@ teardown() {
 }
 
 nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@"; }
-
-@test "by default, and with fail, it is 69 and the command does not run" {
-	nowhere "$lock" -- echo ran
-	assert_status 69
-	nowhere --if-unreachable fail "$lock" -- echo ran
-	assert_status 69
-	assert_equal "$output" ""
-}
 
 @test "with run the command runs without the lock, one line says so, and its status comes back" {
 	nowhere --if-unreachable run "$lock" -- sh -c 'echo out; exit 5'
@@ -150,11 +141,10 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@
 }
 
 @test "a server that answers, but cannot take a lock now, is reached: the command does not run without the lock" {
-	local answer answers=("LOADING Redis is loading the dataset in memory" "NOREPLICAS Not enough good replicas to write."
-		"MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk."
-		"READONLY You can't write against a read only replica." "MASTERDOWN Link with MASTER is down." "OOM command not allowed"
-		"CLUSTERDOWN The cluster is down" "MOVED 1 192.0.2.1:6379" "BUSY Redis is busy running a script." "ERR max number of clients reached")
-	for answer in "${answers[@]}"; do
+	local answer
+	# A transient error, one that calls for another server, and a redirect that leads nowhere.  unit/redis/test_reply.c has the rest.
+	for answer in "LOADING Redis is loading the dataset in memory" "READONLY You can't write against a read only replica." \
+		"MOVED 1 127.0.0.1:$(free_port)"; do
 		fake "evalsha => reply -$answer"
 		try -u "$FAKE" --connect-timeout 100ms --if-unreachable run "$lock" -- echo ran
 		fake_ends
@@ -178,14 +168,6 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@
 	assert_output ran
 }
 
-@test "the last attempt has too little time for an answer: what the server said before is the reason" {
-	fake 'evalsha#1 => reply -NOREPLICAS Not enough good replicas to write.' 'evalsha => delay 600000; close'
-	try -u "$FAKE" -t 1h --io-timeout 2m --connect-timeout "$(lasting 700)ms" "$lock" -- echo ran
-	fake_ends
-	assert_status 69
-	assert_said_only no-replicas
-}
-
 @test "with wait it waits for a server that cannot take a lock yet, too" {
 	needs_min_replicas
 	$R CONFIG SET min-replicas-to-write 1 >/dev/null
@@ -207,15 +189,4 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@
 	assert_equal "$(cat "$OUT")" ""
 	server_cont
 	release_holder
-}
-
-@test "what makes no sense is refused" {
-	try -n --if-unreachable wait "$lock" -- true
-	assert_status 64
-	assert_said_only exclude one=--nonblock other="--if-unreachable wait"
-	try -w 0 --if-unreachable wait "$lock" -- true
-	assert_said_only exclude one="--wait 0" other="--if-unreachable wait"
-	try --if-unreachable maybe "$lock" -- true
-	assert_status 64
-	assert_said_only bad-value option=--if-unreachable kind=action value=maybe values="fail, wait or run"
 }

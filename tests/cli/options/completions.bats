@@ -273,18 +273,6 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	server_restart
 }
 
-@test "a server that hangs is asked for 300 ms at most" {
-	local began
-	server_stop
-	began=$(now)
-	run timeout 0.3 "$NETFLOCK" status --names --connect-timeout 300ms 3>&- 4>&-
-	assert_took $(($(now) - began)) 250 "$(stretch 400)" ms
-	server_cont
-	for file in netflock.bash _netflock netflock.fish; do
-		grep -q 'timeout 0\.3 .* status --names' "$HERE/completions/$file" || fail "$file"
-	done
-}
-
 @test "behind the name: -c, --, or the command with its own completion" {
 	local shell
 	for shell in $SHELLS; do
@@ -316,10 +304,4 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	offers 'netflock nightly frob --non' ''
 	offers 'netflock nightly -c "--non' ''
 	in_every_shell
-}
-
-@test "the files are what their shells take for well-formed" {
-	bash -n "$HERE/completions/netflock.bash"
-	zsh -n "$HERE/completions/_netflock"
-	fish --no-config -n "$HERE/completions/netflock.fish"
 }

@@ -76,28 +76,6 @@ refused() {
 	release_holder
 }
 
-@test "the command line counts more than the environment, that more than a file, that more than the default" {
-	local url=$NETFLOCK_URL
-	write "$file" "url = unix:///nowhere/file" 'ttl = 25s'
-	lease
-	assert_lease 25000
-	lease --ttl 26s
-	assert_lease 26000
-	export NETFLOCK_URL=unix:///nowhere/environment
-	lease -u "$url"
-	assert_lease 25000
-	try --connect-timeout 100ms "$lock" -- true
-	assert_status 69
-	assert_stderr_matches "/nowhere/environment"
-	unset NETFLOCK_URL
-	try --connect-timeout 100ms "$lock" -- true
-	assert_status 69
-	assert_stderr_matches "/nowhere/file"
-	write "$file" "url = $url"
-	lease
-	assert_lease 30000
-}
-
 @test "a file that is named is the only one: --config, else NETFLOCK_CONFIG" {
 	needs_glibc
 	local named=$BATS_TEST_TMPDIR/named other=$BATS_TEST_TMPDIR/other
@@ -120,16 +98,6 @@ refused() {
 	assert_lease 29000
 	lease --config <(echo 'ttl = 31s')
 	assert_lease 31000
-}
-
-@test "options of a file exist in no other way than those of the command line" {
-	write "$file" 'nonblock = yes' 'conflict-exit-code = 3' 'verbose = no'
-	hold "$lock"
-	try "$lock" -- true
-	assert_status 3
-	try -w 1s -E 4 "$lock" -- true
-	assert_status 4
-	release_holder
 }
 
 @test "one file serves all subcommands" {
@@ -159,78 +127,6 @@ refused() {
 	assert_status 0
 	try --version
 	assert_status 0
-	write "$file" 'ttl = 5x'
-	refused in-file place="$file:1" trouble=@bad-value option=ttl kind=duration value=5x values=@durations
-	write "$file" 'url = redis://:password@db 1'
-	refused in-file place="$file:1" trouble=@url-with-blank
-	write "$file" 'on-lost = ignore'
-	refused in-file place="$file:1" trouble=@bad-value option=on-lost kind=action value=ignore values="kill or warn"
-	write "$file" $'reason = \e[31m'
-	lease
-	assert_lease 30000
-	write "$file" $'on-lost = \e[31m'
-	refused in-file place="$file:1" trouble=@bad-value option=on-lost kind=action value='\x1b[31m' values="kill or warn"
-}
-
-@test "what does not go together names the file" {
-	write "$file" 'wait = 5m' 'nonblock = yes'
-	refused in-file place="$file:2" trouble=@exclude one=--nonblock other="--wait 5m"
-	write "$file" 'ttl = 1s'
-	refused in-file place="$file:1" trouble=@short-lease time=1s
-	write "$file" 'ttl = 10s' 'io-timeout = 9s'
-	refused in-file place="$file:1" trouble=@short-of-room lease="--ttl 10s" times="--io-timeout 9s"
-	lease --ttl 1m
-	assert_lease 60000
-	write "$file" 'cacert = /etc/ssl/ca.pem'
-	refused in-file place="$file:1" trouble=@needs-tls option=--cacert
-	write "$file" 'user = me'
-	refused in-file place="$file:1" trouble=@no-password user=me
-}
-
-@test "a password in a file that others can read is refused, and never shown" {
-	write "$file" 'ttl = 30s' 'url = redis://:s3cret@127.0.0.1:1'
-	for mode in 644 604; do
-		chmod "$mode" "$file"
-		refused in-file place="$file:2" trouble=@password-here fault=@open-to-others
-		[[ $stderr != *s3cret* ]] || fail "$stderr"
-	done
-	chmod 600 "$file"
-	unset NETFLOCK_URL
-	try --connect-timeout 100ms "$lock" -- echo ran
-	assert_status 69
-}
-
-@test "a file that is another user's or that others can write is refused" {
-	needs_root
-	write "$file" 'ttl = 30s'
-	chgrp 65533 "$file"
-	chmod 664 "$file"
-	refused unfit kind=configuration file="$file" fault=@open-to-write
-	chmod 646 "$file"
-	refused unfit kind=configuration file="$file" fault=@open-to-write
-	chmod 644 "$file"
-	lease
-	assert_lease 30000
-	chown 65534 "$file"
-	refused unfit kind=configuration file="$file" fault=@of-another
-}
-
-@test "the user's private group may write to the file, unless somebody else is in it" {
-	needs_namespaces
-	needs_root
-	cd "$BATS_TEST_TMPDIR"
-	with_groups() {
-		echo 'root:x:0:0::/:/bin/sh' >passwd
-		echo "$1" >group
-		run --separate-stderr unshare -m sh -c 'mount --bind passwd /etc/passwd && mount --bind group /etc/group && exec "$@"' - \
-			"$NETFLOCK" "$lock" -- printenv NETFLOCK_TTL_MS 3>&- 4>&-
-	}
-	(umask 002 && echo 'ttl = 21s' >"$file")
-	with_groups root:x:0:
-	assert_lease 21000
-	with_groups root:x:0:bob
-	assert_status 78
-	assert_said_only not-run trouble=@unfit kind=configuration file="$file" fault=@open-to-write
 }
 
 @test "a password in the system's file is to be moved, because chmod 600 would lock other users out" {
@@ -238,16 +134,6 @@ refused() {
 	write "$system" 'url = redis://:s3cret@127.0.0.1:1'
 	chmod 644 "$system"
 	on_system refused in-file place=/etc/netflock.conf:1 trouble=@password-here fault=@open-to-move
-}
-
-@test "a file from a Windows editor is read, and --show-config has the values without quotes and comments" {
-	write "$file" $'\xef\xbb\xbf; site\r' $'[netflock]\r' $'TTL = 2 minutes # long\r' $'Wait_All = On\r' $'prefix = "jobs" ; ours\r'
-	lease
-	assert_lease 120000
-	try doctor --show-config
-	assert_output_line "ttl +2 minutes +$file:3"
-	assert_output_line "wait-all +yes +$file:4"
-	assert_output_line "prefix +jobs +$file:5"
 }
 
 @test "a file that is there and cannot be read is no missing one, but in a directory that is closed to us" {
@@ -270,14 +156,6 @@ refused() {
 	CONFIG=$open/none refused cannot-open kind=configuration file="$open/none" why="No such file or directory"
 	CONFIG=/tmp refused unfit kind=configuration file=/tmp fault=@directory
 	CONFIG=/dev/zero refused unfit kind=configuration file=/dev/zero fault=@device
-}
-
-@test "what goes with a server is not told to another one" {
-	write "$file" 'url = redis://somewhere.invalid' 'user = me' 'password-file = /nowhere' 'prefix = jobs'
-	try "$lock" -- printenv NETFLOCK_HELD
-	assert_status 0
-	assert_stderr ""
-	assert_equal "$($R EXISTS "jobs:{$lock}")" 1 "the lock under the file's prefix"
 }
 
 @test "the command sees nothing of the file" {

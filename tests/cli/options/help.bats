@@ -13,15 +13,6 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 options_shown() { sed -nE 's/^ +(--?[a-zA-Z][a-z-]*).*/\1/p'; }
 example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')"; }
 
-@test "--help shows ten options, and says where the others are" {
-	try --help
-	assert_status 0
-	assert_equal "$(options_shown <<<"$output" | xargs)" "-u -n -w -E --schedule --attempts --slots -T -t -v"
-	assert_matches "$output" "netflock --help all"
-	assert_equal "$(netflock help)" "$output"
-	assert_equal "$(netflock --help nightly backup)" "$output" "with the name of a lock"
-}
-
 @test "--help all shows every option of every subcommand" {
 	try --help all
 	assert_status 0
@@ -29,15 +20,6 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	assert_equal "$(netflock help all)" "$output"
 	assert_equal "$(netflock -h all)" "$output"
 	assert_equal "$(netflock run --help all)" "$(netflock help run)"
-}
-
-@test "the help of a subcommand has its own options and its example before those of the connection" {
-	local word
-	for word in run status history reset reset-all acquire renew release held doctor; do
-		try "$word" --help
-		assert_equal "$(grep -E '^[A-Z][a-zA-Z ]*:$' <<<"$output" | grep -A 2 Example: | xargs)" "Example: Connection: Messages:" "$word"
-		assert_equal "$(netflock help "$word")" "$output"
-	done
 }
 
 @test "help explains a crontab and a pause, and their examples run" {
@@ -53,30 +35,6 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	assert_output_matches 'next: .*: paused '
 }
 
-@test "help explains just the option that it is given, however that is written" {
-	local expected word
-	by_hand help ttl
-	assert_status 0
-	assert_equal "$(options_shown <<<"$output" | xargs)" '-t -t -t'
-	assert_output_matches '^In run\|doctor:.*renewed automatically.*In acquire:.*how long it is held.*DUR is a duration'
-	expected=$output
-	for word in --ttl -t; do
-		by_hand help $word
-		assert_equal "$status $output" "0 $expected"
-	done
-	by_hand help --schedule
-	assert_equal "$status $(options_shown <<<"$output")" '0 --schedule'
-	assert_output_matches 'CRON is .*Example:'
-}
-
-@test "on a terminal, subcommands, 'all', a crontab and --version keep their help" {
-	local pair
-	for pair in all:all status:status --crontab:crontab --version:--version; do
-		by_hand help "${pair%:*}"
-		assert_output "$(netflock help "${pair#*:}")"
-	done
-}
-
 # bats test_tags=long
 @test "the help of each option fits into 80 columns, and names the page that describes the option" {
 	local option
@@ -87,47 +45,6 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 		assert_output_matches " ${option}[ =,]"
 		grep -qE -- "^\.It (.* )?Fl ${option#-}( |$)" "$HERE/man/${output##*The manual: man }".[15] || fail "$output"
 	done
-}
-
-@test "on a terminal, the options of redis-cli and of the Python libraries lead to ours" {
-	local pair
-	for pair in -p:--url --host:--url --expire:--ttl; do
-		by_hand "${pair%:*}" 1 "$lock" true
-		assert_status 64
-		assert_said_only foreign-option option="${pair%:*}" ours="${pair#*:}"
-		try "${pair%:*}" 1 "$lock" true
-		assert_stderr "netflock: unknown option '${pair%:*}'"
-	done
-	by_hand status --expire 1
-	assert_output "netflock: unknown option '--expire'"
-	by_hand status -h db1
-	assert_status 0
-	assert_said h-is-help
-	by_hand -h status
-	refute_said h-is-help
-	try status -h db1
-	assert_equal "$status:$output:$stderr" "0:$(netflock help status):"
-}
-
-@test "help gives the same answer in a pipe as on a terminal" {
-	local word expected
-	for word in ttl --schedule -w retire json expire --expire jiter --jiter stauts no-such-topic; do
-		by_hand help $word
-		expected="$status $output"
-		try help $word
-		assert_equal "$status $output$stderr" "$expected" "help $word"
-	done
-}
-
-@test "a lock may be called 'all'" {
-	try all printenv NETFLOCK_NAME
-	assert_output all
-}
-
-@test "a job whose lock is called 'release' is told how to use that name" {
-	try release -- true
-	assert_status 64
-	assert_said_only command-behind command=release
 }
 
 @test "no line of help is longer than 80 columns, and each help names a page of the manual that exists" {

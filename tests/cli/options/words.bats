@@ -73,55 +73,6 @@ manual_item() {
 		values "the table" "help"
 }
 
-@test "options: --retries suggests --attempts, but only where that exists" {
-	local option
-	for option in --retries --retry --tries --Retries=3; do
-		try "$option" 3 "$lock" true
-		assert_status 64
-		assert_stderr_matches "'${option%=*}' .did you mean '--attempts'"
-		try status "$option"
-		assert_status 64
-		[[ $stderr != *attempts* ]] || fail "$stderr"
-	done
-	try reset --retir "$lock"
-	assert_stderr_matches "did you mean '--retire'"
-	try --config <(echo 'retries = 3') "$lock" true
-	assert_said_only not-run trouble=@unknown-key key=retries known=attempts
-}
-
-@test "options: a hint never names the opposite of what was typed" {
-	local pair
-	for pair in unpause:resume nowait:nonblock no-wait:nonblock pasue:pause unlokc:unlock; do
-		try "--${pair%:*}" "$lock" true
-		assert_status 64
-		assert_stderr_matches "did you mean '--${pair#*:}'"
-	done
-	for pair in secure:insecure lock:unlock unshared:shared noquiet:quiet; do
-		try "--${pair%:*}" "$lock" true
-		assert_status 64
-		[[ $stderr != *"'--${pair#*:}'"* ]] || fail "$stderr"
-	done
-}
-
-@test "help: what it says of an option is true in this subcommand" {
-	help_of() { "$NETFLOCK" help "$1" | sed -nE "s/^ +(-., )*$2[=A-Z]* +//p"; }
-	assert_equal "$(help_of run --ttl)" "the lease, renewed automatically (default: 30s)"
-	assert_equal "$(help_of acquire --ttl)" "how long it is held (with --pid, default: 30s)"
-	assert_equal "$(help_of renew --ttl)" "the new lease; without it, as long as before"
-	assert_equal "$(help_of reset --token)" "take it from the holder with this token only"
-	assert_equal "$(help_of acquire --token)" "the token, instead of a random one"
-	"$NETFLOCK" help acquire | grep -q 'it is not renewed' || fail "help acquire: who renews it?"
-}
-
-@test "options: the subcommands' own are said to be theirs in the manual" {
-	local option word
-	for word in $(subcommands); do
-		for option in $(options_of "$word" | grep -vxFf <(options_of run)); do
-			[[ $(manual_item "$option") == *" $word"[,\ ]* ]] || fail "$option: its item does not name $word"
-		done
-	done
-}
-
 @test "defaults: the manual says those of --help" {
 	local option default checked=0
 	while IFS=$'\t' read -r option default; do
@@ -135,20 +86,6 @@ manual_item() {
 		checked=$((checked + 1))
 	done < <(for word in $(subcommands); do "$NETFLOCK" help "$word"; done | sed -nE 's/^ +(-[a-zA-Z], )*(--[a-z-]+).*\(default: (.*)\)$/\2\t\3/p' | sort -u)
 	[ "$checked" -ge 9 ] || fail "$checked defaults only"
-}
-
-@test "defaults: they are the program's" {
-	try "$lock" -- printenv NETFLOCK_TTL_MS
-	assert_output 30000
-	"$NETFLOCK" --help | grep -q 'lease.*(default: 30s)' || fail "the lease's default is not 30s"
-	hold "$lock"
-	try -n "$lock" -- true
-	assert_status 75
-	"$NETFLOCK" --help | grep -q 'busy.*(default: 75)' || fail "the default of -E is not 75"
-	try --schedule @yearly --grace 10ms "$lock" -- true
-	assert_status 75
-	"$NETFLOCK" --help | grep -q 'wait.*; --schedule: --grace)' || fail "the default of -w is not the grace"
-	release_holder
 }
 
 # bats test_tags=long

@@ -29,7 +29,6 @@ processors, note when they were woken late; an overlap counts unless one of them
 import argparse
 import asyncio
 import collections
-import json
 import math
 import os
 import random
@@ -42,20 +41,17 @@ import threading
 import time
 
 sys.dont_write_bytecode = True
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [os.path.join(HERE, "../lib/tools"), os.path.join(HERE, "../lib/runner")]
-import checker  # noqa: E402
-import gvisor  # noqa: E402
-import pace  # noqa: E402
-import proxy  # noqa: E402
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
 from backends import BACKENDS  # noqa: E402
-from launcher import die_with_parent  # noqa: E402
+from runner import gvisor, pace  # noqa: E402
+from runner.processes import children_of  # noqa: E402
+from runner.tap import Tap  # noqa: E402
 from store import Store  # noqa: E402
-from tap import Tap  # noqa: E402
-
-BUILD = os.path.join(HERE, "..", "..", "build")
-NETFLOCK = os.environ.get("NETFLOCK", os.path.join(BUILD, "netflock"))
-BEAT = os.path.join(BUILD, "tools", "beat")
+from tools import checker, proxy  # noqa: E402
+from tools.children import die_with_parent, send  # noqa: E402
+from tools.metronome import Metronome, boottime  # noqa: E402
+from tools.program import BUILD, NETFLOCK, TOOLS, environment  # noqa: E402
+from tools.servers import wait_until  # noqa: E402
 
 CONTENDERS, LOCKS = 12, ("l0", "l1", "l2", "l3")
 SCALE = 4 if gvisor.INSIDE else 1  # there, twelve contenders can delay a reply by more than 100 ms
@@ -71,56 +67,7 @@ MARK = (1 << 32) + random.SystemRandom().getrandbits(32)  # see tools/marked.c
 WITH_MARK = ["prlimit", f"--rss={MARK * 1024}:", "--"]
 
 
-def boottime():
-    return time.clock_gettime(time.CLOCK_BOOTTIME)
-
-
 # ------------------------------------------------------------------------------------------------------- its own tools
-
-
-class Metronome:
-    """Processes that should be woken every 2 ms; what was late by more than 10 ms."""
-
-    def __init__(self):
-        read, write = os.pipe()
-        self.late, self.pids = [], []
-        for cpu in sorted(os.sched_getaffinity(0))[:2]:
-            pid = os.fork()
-            if pid == 0:
-                die_with_parent()
-                os.sched_setaffinity(0, {cpu})
-                os.close(read)
-                self.tick(write)
-            self.pids.append(pid)
-        os.close(write)
-        threading.Thread(target=self.listen, args=(read,), daemon=True).start()
-
-    @staticmethod
-    def tick(write):
-        while True:
-            before = boottime()
-            time.sleep(0.002)
-            now = boottime()
-            if now - before > 0.012:
-                os.write(write, f"{now:.6f} {now - before - 0.002:.6f}\n".encode())
-
-    def listen(self, read):
-        with os.fdopen(read) as lines:
-            for line in lines:
-                self.late.append(tuple(float(word) for word in line.split()))
-
-    def stalls(self, least_ms=0):
-        """The stalls that lasted at least LEAST_MS: [(begin, end)]"""
-        return [(at - late, at) for at, late in self.late if late >= least_ms / 1e3]
-
-    def worst(self, begin, end):
-        """How late a wake-up was that was due or came between these."""
-        return max((late for at, late in self.late if at >= begin and at - late <= end), default=0.0)
-
-    def stop(self):
-        for pid in self.pids:
-            os.kill(pid, signal.SIGKILL)
-            os.waitpid(pid, 0)
 
 
 class Nuisance(proxy.Proxy):
@@ -163,18 +110,10 @@ def run_proxy(listen, server, seed, disconnects):
     os._exit(0)
 
 
-def children(pid):
-    try:
-        with open(f"/proc/{pid}/task/{pid}/children", encoding="utf-8") as f:
-            return [int(word) for word in f.read().split()]
-    except OSError:
-        return []
-
-
 def marked():
     """Processes of this run: {pid: command}"""
     found = {}
-    search = subprocess.run([os.path.join(os.path.dirname(BEAT), "marked"), str(MARK)], stdout=subprocess.PIPE, text=True)
+    search = subprocess.run([TOOLS / "marked", str(MARK)], stdout=subprocess.PIPE, text=True)
     if search.returncode != 1:
         search.check_returncode()
     for entry in search.stdout.split():
@@ -201,7 +140,7 @@ class Contender(threading.Thread):
     def job(self, file, ms):
         """A single process, or a tree of three; some ignore TERM."""
         deaf = ["-t"] if self.random.random() < 0.3 else []
-        beat = [BEAT, *deaf, file, str(ms)]
+        beat = [TOOLS / "beat", *deaf, file, str(ms)]
         if self.random.random() < 0.6:
             return [], beat
         tree = 'setsid "$@" & "$@" & wait'
@@ -216,7 +155,7 @@ class Contender(threading.Thread):
             options, job = self.job(file, ms)
             options += ["-n"] if self.newcomer else ["-w", f"{WAIT}s"]
             options += self.scene.options
-            env = dict(os.environ, NETFLOCK_URL=self.scene.url)
+            env = environment(self.scene.url)
             with open(file + ".err", "w+", encoding="utf-8") as err:
                 began = boottime()
                 process = subprocess.Popen([*WITH_MARK, NETFLOCK, *OPTIONS, *options, self.lock, "--", *job], env=env,
@@ -282,8 +221,8 @@ class Scene:
         self.random.shuffle(locks)
         for lock in locks:
             for front in self.candidates(lock):
-                keeper = children(front)[:1]
-                command = children(keeper[0]) if keeper else []
+                keeper = children_of(front)[:1]
+                command = children_of(keeper[0]) if keeper else []
                 if command and (run := self.living.get(front)):
                     return run, front, keeper[0], command
         return None
@@ -301,14 +240,6 @@ class Scene:
         for lock in LOCKS:
             self.events.append((boottime(), kind, lock))
 
-    @staticmethod
-    def send(number, *pids):
-        for pid in pids:
-            try:
-                os.kill(pid, number)
-            except ProcessLookupError:
-                pass
-
     def pause(self, low, high):
         time.sleep(self.random.uniform(low, high))
 
@@ -322,64 +253,64 @@ class Scene:
             act(*victim[1:])
 
     def do_kill_front(self):
-        self.aimed("kill front", lambda front, keeper, command: self.send(signal.SIGKILL, front))
+        self.aimed("kill front", lambda front, keeper, command: send(signal.SIGKILL, front))
 
     def do_kill_keeper(self):
-        self.aimed("kill keeper", lambda front, keeper, command: self.send(signal.SIGKILL, keeper))
+        self.aimed("kill keeper", lambda front, keeper, command: send(signal.SIGKILL, keeper))
 
     def do_kill_command(self):
-        self.aimed("kill command", lambda front, keeper, command: self.send(signal.SIGKILL, *command))
+        self.aimed("kill command", lambda front, keeper, command: send(signal.SIGKILL, *command))
 
     def do_term(self):
-        self.aimed("term", lambda front, keeper, command: self.send(signal.SIGTERM, front))
+        self.aimed("term", lambda front, keeper, command: send(signal.SIGTERM, front))
 
     def do_stop_front(self):
         def act(front, keeper, command):
-            self.send(signal.SIGSTOP, front)
+            send(signal.SIGSTOP, front)
             self.pause(0.1, 1.7)
-            self.send(signal.SIGCONT, front)
+            send(signal.SIGCONT, front)
         self.aimed("stop front", act)
 
     def do_stop_keeper(self):
         """Once it is continued, twice it is killed."""
         def act(front, keeper, command):
             for _ in range(self.random.choice([1, 1, 3])):
-                self.send(signal.SIGSTOP, keeper)
+                send(signal.SIGSTOP, keeper)
                 self.pause(0.01, 0.1)
         self.aimed("stop keeper", act)
 
     def do_stop_command(self):
         def act(front, keeper, command):
-            self.send(signal.SIGSTOP, *command)
+            send(signal.SIGSTOP, *command)
             self.pause(0.1, 1.7)
-            self.send(signal.SIGCONT, *command)
+            send(signal.SIGCONT, *command)
         self.aimed("stop command", act)
 
     def do_freeze(self):
         """All of them, as a frozen host; longer than the lease, the command is never to go on."""
         def act(front, keeper, command):
-            below = command + [p for c in command for p in children(c)]
+            below = command + [p for c in command for p in children_of(c)]
             long = self.random.random() < 0.6
-            self.send(signal.SIGSTOP, front, keeper, *below)
+            send(signal.SIGSTOP, front, keeper, *below)
             time.sleep(TTL_MS / 1e3 * (self.random.uniform(1.1, 1.5) if long else self.random.uniform(0.1, 0.3)))
-            self.send(signal.SIGCONT, keeper, front, *([] if long and self.backend.lease else below))
+            send(signal.SIGCONT, keeper, front, *([] if long and self.backend.lease else below))
         self.aimed("freeze", act)
 
     def do_waiter(self):
         """Somebody who waits is killed, or stopped for a while."""
         with self.guard:
-            waiting = [r for r in self.living.values() if not children(r.pid)]
+            waiting = [r for r in self.living.values() if not children_of(r.pid)]
         if not waiting:
             return
         run = self.random.choice(waiting)
         if self.random.random() < 0.5:
             self.hit(run, "kill front")
-            self.send(signal.SIGKILL, run.pid)
+            send(signal.SIGKILL, run.pid)
         else:
             self.hit(run, "stop front")
-            self.send(signal.SIGSTOP, run.pid)
+            send(signal.SIGSTOP, run.pid)
             self.pause(0.05, 1.5)
-            self.send(signal.SIGCONT, run.pid)
+            send(signal.SIGCONT, run.pid)
 
     def do_connections(self):
         self.happen("connections cut")
@@ -392,17 +323,17 @@ class Scene:
     def do_network(self):
         self.happen("network away")
         proxies = self.some(self.proxies)
-        self.send(signal.SIGSTOP, *proxies)
+        send(signal.SIGSTOP, *proxies)
         self.pause(0.1, 2.0)
-        self.send(signal.SIGCONT, *proxies)
+        send(signal.SIGCONT, *proxies)
 
     def do_server_stop(self):
         self.happen("server stopped")
         servers, begin = self.some(self.store.servers), boottime()
         pids = [server.process.pid for server in servers]
-        self.send(signal.SIGSTOP, *pids)
+        send(signal.SIGSTOP, *pids)
         self.pause(0.1, 1.6)
-        self.send(signal.SIGCONT, *pids)
+        send(signal.SIGCONT, *pids)
         for server in servers:
             server.wait()
         self.amnesia.outages.append((begin, boottime()))
@@ -418,7 +349,7 @@ class Scene:
             server.restart(0.0, forget=True)
 
     def netflock(self, *words):
-        subprocess.run([NETFLOCK, *words, *self.backend.options], env=dict(os.environ, NETFLOCK_URL=self.store.url()),
+        subprocess.run([NETFLOCK, *words, *self.backend.options], env=environment(self.store.url()),
                        stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=False, timeout=60)
 
     def do_reset(self):
@@ -516,10 +447,8 @@ class Scene:
     # ------------------------------------------------------------------------------------------------ from start to end
 
     def play(self):
-        until = time.monotonic() + 20
-        while not all(map(os.path.exists, self.proxy_sockets)) and time.monotonic() < until:
-            time.sleep(0.01)
-        self.store.wait_until_usable(NETFLOCK, TTL_MS)
+        wait_until(lambda: all(map(os.path.exists, self.proxy_sockets)), "the proxies listen")
+        self.store.wait_until_usable(TTL_MS)
         contenders = [Contender(self, n) for n in range(CONTENDERS)]
         self.began = boottime()
         for contender in contenders:
@@ -543,14 +472,14 @@ class Scene:
         self.stuck = [r.name for r in self.runs if not r.ended]
         time.sleep(0.3)  # who was killed last may be dying
         self.left = marked()
-        self.send(signal.SIGCONT, *self.left)
-        self.send(signal.SIGKILL, *self.left)
+        send(signal.SIGCONT, *self.left)
+        send(signal.SIGKILL, *self.left)
         self.read_beats()
         self.keys = self.left_keys()
         for pid in self.proxies:
-            self.send(signal.SIGKILL, pid)
+            send(signal.SIGKILL, pid)
             os.waitpid(pid, 0)
-        self.store.stop()
+        self.store.close()
         shutil.rmtree(self.directory, ignore_errors=True)
 
     def read_beats(self):
@@ -677,9 +606,7 @@ def judge(scene, metronome, tap):
     else:
         hits = scene.hits()
         tap.check(sum(hits.values()) > 0, f"{name}: faults hit holders", [hits])
-    statuses = {}
-    for run in runs:
-        statuses[run.status] = statuses.get(run.status, 0) + 1
+    statuses = collections.Counter(run.status for run in runs)
     print(f"## {name}: {scene.seconds:.0f} s, {len(ran)} acquisitions in {len(runs)} runs, {sum(scene.hits().values())} faults hit "
           f"a holder, {len(pairs)} overlaps ({len(counted)} count), worst {pairs[0][0] * 1e3 if pairs else 0:.1f} ms")
     print(f"# {name}: faults that hit a holder {dict(sorted(scene.hits().items()))}")
@@ -717,9 +644,6 @@ def main():
     parser.add_argument("--only", action="append", choices=[s.name for s in SCENES])
     parser.add_argument("--fault", choices=sorted({*SAFE, *FORGETFUL, *CACHE}), metavar="NAME", help="no other fault than this one")
     options = parser.parse_args()
-    for variable in [v for v in os.environ if v.startswith("NETFLOCK_") or v in ("REDIS_URL", "REDISCLI_AUTH")]:
-        if variable not in ("NETFLOCK_JOB", "NETFLOCK_CONFIG"):
-            del os.environ[variable]
     print(f"## seed {options.seed}, {options.seconds:.0f} s: --backend {options.backend} --seed {options.seed} "
           f"--seconds {options.seconds:.0f} draws the same again")
     tap, metronome = Tap(limit=12, hint=f"TEST_SEED={options.seed}"), Metronome()
@@ -737,7 +661,7 @@ def main():
             scene = Scene(BACKENDS[options.backend], plan, SCALE * options.seconds / rounds * plan.share / share, options.seed + n)
             scene.play()
             judge(scene, metronome, tap)
-    metronome.stop()
+    metronome.close()
     return tap.finish()
 
 

@@ -28,13 +28,15 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from interruptions import BYSTANDER, FORMS, TOOLS, Failure, await_true, send  # noqa: E402
-import chaos  # noqa: E402
-import pace  # noqa: E402
-from store import Server  # noqa: E402
-from tap import MISSING_PRIVILEGE, Tap  # noqa: E402
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
+from interruptions import FORMS, Failure, await_true, workplace  # noqa: E402
+from runner import pace  # noqa: E402
+from runner.tap import MISSING_PRIVILEGE, Tap  # noqa: E402
+from tools.children import send  # noqa: E402
+from tools.metronome import boottime  # noqa: E402
+from tools.program import NETFLOCK, TOOLS  # noqa: E402
+from tools.servers import Servers  # noqa: E402
 
-NETFLOCK = os.path.abspath(chaos.NETFLOCK)
 KILL_AFTER = 5  # the default; all times are in seconds
 LATE = 3  # for KILL: in this time, the whole group gets 0.3 s of a processor
 IDLE = 4  # for the hand-over, which follows a search of the host
@@ -56,7 +58,7 @@ STOPS = {
     "reset-now": Stop(lambda job: job.reset("--now"), status=76),
     "max-runtime": Stop(lambda job: None, status=124),
     # As with flock(1), a signal to the link does not reach its command.
-    "term": Stop(lambda job: send([int(job.read("shell")) if job.form == "link" else job.first.pid], signal.SIGTERM)),
+    "term": Stop(lambda job: send(signal.SIGTERM, int(job.read("shell")) if job.form == "link" else job.first.pid)),
     "term-group": Stop(lambda job: os.killpg(job.first.pid, signal.SIGTERM), terms=2),
 }
 INTERRUPTIONS = ("term", "term-group")
@@ -95,7 +97,7 @@ class Group:
     def close(self):
         self.limit(False)
         while pids := self.pids():
-            send(pids, signal.SIGKILL)
+            send(signal.SIGKILL, *pids)
             time.sleep(0.02)
         self.path.rmdir()
 
@@ -132,7 +134,7 @@ class Job:
         (self.directory / "job").write_text(f"echo $$ >shell\n{script}\n")
         if self.stop == "max-runtime":
             seconds = round(stretch(MAX_RUNTIME))
-            line, self.stopped = line.replace("netflock", f"netflock -T {seconds}"), chaos.boottime() + seconds
+            line, self.stopped = line.replace("netflock", f"netflock -T {seconds}"), boottime() + seconds
         self.first = self.group.start(f"{line} 2>said", cwd=self.directory,
                                       env={**self.env, "NETFLOCK_URL": f"unix://{self.link}"})
 
@@ -192,9 +194,8 @@ class Job:
 def start_run(cell, root, stack):
     """Returns its jobs.  STACK ends all that the run has started."""
     home = Path(tempfile.mkdtemp(dir=root))
-    server = Server(str(home))
-    stack.callback(server.kill)
-    (home / "link").symlink_to(server.address)
+    server = stack.enter_context(Servers(home)).start(unix=True)
+    Path(server.directory, "link").symlink_to(server.address)
     group = stack.enter_context(contextlib.closing(Group()))
     jobs = [Job(cell, group, server, Path(tempfile.mkdtemp(dir=home))) for _ in range(LOADS[cell.split("/")[2]].jobs)]
     for job in jobs:
@@ -212,7 +213,7 @@ def play(jobs):
         await_true("the service did not start", lambda: job.service() or not LOADS[job.load].children)
     time.sleep(STEADY)
     for job in jobs:
-        job.stopped = job.stopped or chaos.boottime()
+        job.stopped = job.stopped or boottime()
         STOPS[job.stop].act(job)
     with contextlib.suppress(Failure):  # faults() says more exactly what is missing
         await_true("", lambda: all([job.has_ended() for job in jobs]), 45)  # a list, so that each job is reaped at once
@@ -269,13 +270,7 @@ def main():
         tap.check(True, f"a CPU limit # skip {MISSING_PRIVILEGE}control groups")
         return tap.finish()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that the groups are removed
-    with tempfile.TemporaryDirectory(prefix="cpu") as directory:
-        root = Path(directory).resolve()
-        (root / "bin").mkdir()
-        for name in "netflock", "flock":
-            (root / "bin" / name).symlink_to(NETFLOCK)
-        (root / "bin" / "bystander").write_text(BYSTANDER)
-        (root / "bin" / "bystander").chmod(0o755)
+    with workplace("cpu") as root:
         run_all(cells, options, root, tap)
     return tap.finish() or not cells
 

@@ -22,16 +22,14 @@ import threading
 import time
 import types
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path[:0] = [os.path.join(ROOT, "tests/lib/tools"), os.path.join(ROOT, "tests/lib/runner")]
 sys.dont_write_bytecode = True
-import fakeredis  # noqa: E402
-import pace  # noqa: E402
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
 from backends import BACKENDS  # noqa: E402
-from tap import Tap  # noqa: E402
+from runner import pace  # noqa: E402
+from runner.tap import Tap  # noqa: E402
+from tools import fakeredis  # noqa: E402
+from tools.program import BUILD, NETFLOCK, TOOLS  # noqa: E402
 
-NETFLOCK = os.environ.get("NETFLOCK", os.path.join(ROOT, "build", "netflock"))
-RSS = os.path.join(ROOT, "build", "tools", "rss")
 # A sanitizer's own memory is not ours to count.
 MOST_KIB = 0 if os.environ.get("VARIANT") else 16 * 1024
 LATE_MS = 1000
@@ -156,8 +154,7 @@ SUBSCRIBED = b"*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n" * 2
 
 
 def sha(op):
-    with open(os.path.join(ROOT, "build", "lua", op + ".lua"), "rb") as f:
-        return hashlib.sha1(f.read()).hexdigest()
+    return hashlib.sha1((BUILD / f"lua/{op}.lua").read_bytes()).hexdigest()
 
 
 SHA = {op: sha(op) for op in ("acquire", "renew", "release", "inspect", "reset")}
@@ -318,7 +315,8 @@ class Worker:
         at = 1 if argv[0] in ("status", "reset", "reset-all", "history") else 0
         argv[at:at] = ["--url=unix://" + path for path in self.paths[:case.ask.servers]]
         with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
-            subprocess.run([RSS, str(int(20 * by)), NETFLOCK, *argv], stdin=subprocess.DEVNULL, stdout=out, stderr=err, check=False)
+            subprocess.run([TOOLS / "rss", str(int(20 * by)), NETFLOCK, *argv], stdin=subprocess.DEVNULL,
+                           stdout=out, stderr=err, check=False)
             out.seek(0)
             err.seek(0)
             lines, errors = out.read(), err.read()

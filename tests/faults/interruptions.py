@@ -38,15 +38,12 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "lib/runner")]
-import chaos  # noqa: E402
-import pace  # noqa: E402
-import processes  # noqa: E402
-from store import Server  # noqa: E402
-from tap import Tap  # noqa: E402
-
-TOOLS = HERE.parent.parent / "build" / "tools"
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
+from runner import pace, processes  # noqa: E402
+from runner.tap import Tap  # noqa: E402
+from tools.children import send  # noqa: E402
+from tools.program import NETFLOCK, TOOLS  # noqa: E402
+from tools.servers import Servers  # noqa: E402
 
 # The command line that starts the script ./job under the lock $LOCK.
 FORMS = {
@@ -122,20 +119,14 @@ select undef, undef, undef, 0.05 until waitpid $child, WNOHANG;
 """
 
 
-def send(pids, number):
-    for pid in pids:
-        with contextlib.suppress(ProcessLookupError):
-            os.kill(pid, number)
-
-
 STOPS = {
     "term-group": lambda cell: os.killpg(cell.job.pid, signal.SIGTERM),
     "timeout": lambda cell: os.kill(cell.job.pid, signal.SIGALRM),  # as when its time is up
     "ctrl-c": lambda cell: os.write(cell.terminal.fileno(), b"\x03"),
     "hangup": lambda cell: cell.terminal.close(),
-    "term-all": lambda cell: send(sorted(cell.processes(), key=lambda pid: pid != cell.job.pid), signal.SIGTERM),
+    "term-all": lambda cell: send(signal.SIGTERM, *sorted(cell.processes(), key=lambda pid: pid != cell.job.pid)),
     "kill-group": lambda cell: os.killpg(cell.job.pid, signal.SIGKILL),
-    "kill-shell": lambda cell: send([int(cell.read("shell"))], signal.SIGKILL),
+    "kill-shell": lambda cell: send(signal.SIGKILL, int(cell.read("shell"))),
     "kill-pattern": lambda cell: cell.kill_matching("./job"),
     "fail": lambda cell: cell.fail(),
     "fail-reset": lambda cell: (cell.fail(), cell.reset()),
@@ -180,25 +171,25 @@ class Cell:
     def kill_matching(self, text):
         """As pkill -9 -f does, but in its worst case: no victim runs between the first kill and the last."""
         victims = [pid for pid, words in self.processes().items() if text in words]
-        send(victims, signal.SIGSTOP)
-        send(victims, signal.SIGKILL)
+        send(signal.SIGSTOP, *victims)
+        send(signal.SIGKILL, *victims)
 
     def reset(self):
-        subprocess.run([chaos.NETFLOCK, "reset", "-q", self.lock], env=self.env, check=True)
+        subprocess.run([NETFLOCK, "reset", "-q", self.lock], env=self.env, check=True)
 
     def fail(self):
         """The script exits with 3 beside its step."""
         (self.directory / "fail").write_text("\n")
-        status = [chaos.NETFLOCK, "status", self.lock]
+        status = [NETFLOCK, "status", self.lock]
         await_true("no step keeps the lock", lambda: b"kept for" in subprocess.check_output(status, env=self.env))
 
     def stop_unseen(self):
         """The script is reaped before the keeper can read its status from the zombie."""
         ours = [pid for pid, words in self.processes().items() if words.startswith(("netflock", "lock-"))]
-        send(sorted(ours), signal.SIGSTOP)
+        send(signal.SIGSTOP, *sorted(ours))
         STOPS[self.stop](self)
         await_true("the script is not reaped", lambda: not Path(f"/proc/{self.read('shell').strip()}").exists())
-        send(sorted(ours, reverse=True), signal.SIGCONT)
+        send(signal.SIGCONT, *sorted(ours, reverse=True))
 
     def settings(self):
         """The first job has a user of its own, so that it alone can be cut off from the server."""
@@ -276,7 +267,7 @@ class Cell:
 
     def end_workers(self):
         workers = [pid for pid, words in self.processes().items() if words.split()[0].endswith("worker")]
-        send(workers, signal.SIGKILL)
+        send(signal.SIGKILL, *workers)
         return not workers
 
     def play(self):
@@ -286,7 +277,7 @@ class Cell:
         (self.directory / "go").write_text("\n")
         await_true("the job did not start", lambda: self.read("progress"))
         # It stays long enough for a worker that still runs to show itself.
-        self.next = subprocess.Popen([chaos.NETFLOCK, self.lock, "-c", "boottime >next; sleep 0.15"],
+        self.next = subprocess.Popen([NETFLOCK, self.lock, "-c", "boottime >next; sleep 0.15"],
                                      cwd=self.directory, env=self.env)
         await_true("the next job did not queue", lambda: self.server.probe("ZCARD", f"netflock:{{{self.lock}}}:queue"))
         self.await_discovery()
@@ -351,7 +342,7 @@ class Cell:
 
     def clean_up(self):
         while left := processes.living():
-            send([pid for pid, _ in left], signal.SIGKILL)
+            send(signal.SIGKILL, *[pid for pid, _ in left])
         with contextlib.suppress(ChildProcessError):
             while os.wait():
                 pass
@@ -369,6 +360,19 @@ def run_cell(name, root):
     finally:
         cell.clean_up()
     return None
+
+
+@contextlib.contextmanager
+def workplace(prefix):
+    """Yield a temporary directory, whose folder "bin" has the programs that jobs call."""
+    with tempfile.TemporaryDirectory(prefix=prefix) as directory:
+        root = Path(directory).resolve()
+        (root / "bin").mkdir()
+        for name in "netflock", "flock":
+            (root / "bin" / name).symlink_to(NETFLOCK)
+        (root / "bin" / "bystander").write_text(BYSTANDER)
+        (root / "bin" / "bystander").chmod(0o755)
+        yield root
 
 
 def sample_cells():
@@ -412,19 +416,9 @@ def main():
     parser.add_argument("--sample", action="store_true")
     parser.add_argument("cells", nargs="*")
     options = parser.parse_args()
-    with tempfile.TemporaryDirectory(prefix="interruptions") as directory:
-        root = Path(directory).resolve()
-        for folder in "bin", "server":
-            (root / folder).mkdir()
-        for name in "netflock", "flock":
-            (root / "bin" / name).symlink_to(os.path.abspath(chaos.NETFLOCK))
-        (root / "bin" / "bystander").write_text(BYSTANDER)
-        (root / "bin" / "bystander").chmod(0o755)
-        Cell.server, Cell.options = Server(str(root / "server")), options
-        try:
-            return run_all(options, root)
-        finally:
-            Cell.server.kill()
+    with workplace("interruptions") as root, Servers(root) as servers:
+        Cell.server, Cell.options = servers.start(unix=True), options
+        return run_all(options, root)
 
 
 if __name__ == "__main__":

@@ -18,10 +18,12 @@ import socket
 import sys
 
 sys.dont_write_bytecode = True
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
 import interruptions  # noqa: E402
-from interruptions import LOSSES, TOOLS, Failure, await_true  # noqa: E402
+from interruptions import LOSSES, Failure, await_true  # noqa: E402
+from tools.program import BUILD  # noqa: E402
 
-NGINX = str(TOOLS.parent / "nginx")
+NGINX = str(BUILD / "nginx")
 FORMS = ("command", "--pid", "descriptor", "link")
 STOPS = ("term-group", "ctrl-c", "kill-shell", "fail", "reset", "lost-lease")
 PROGRESS_BEFORE_STOP = 100  # lines, of which a worker writes one every 10 ms

@@ -4,12 +4,12 @@
 import contextlib
 import fcntl
 import os
-import re
 import shutil
 import subprocess
 import time
 
-import launcher
+from tools.program import NETFLOCK, environment
+from tools.servers import Server, Servers
 
 # The keys of the native backend that exist only while a lock has holders or waiters.
 BUSY_KEYS = (":queue", ":waiters", ":leases", ":holders")
@@ -25,12 +25,8 @@ def is_locked(path):
     return False
 
 
-class Server(launcher.Server):
-    """A running server whose data survives a restart."""
-
-    def __init__(self, directory):
-        super().__init__(directory, "appendonly yes", "appendfsync no")
-        self.start()
+class FaultyServer(Server):
+    """A server with the faults that chaos.py causes."""
 
     def restart(self, away, forget):
         self.kill()
@@ -42,7 +38,7 @@ class Server(launcher.Server):
     @contextlib.contextmanager
     def evicting(self, policy):
         """Leave room for half of what fill() writes."""
-        used = int(re.search(r"used_memory:(\d+)", self.probe("INFO", "memory"))[1])
+        used = int(self.info("memory")["used_memory"])
         self.probe("CONFIG", "SET", "maxmemory-policy", policy)
         self.probe("CONFIG", "SET", "maxmemory", str(used + CACHE_BYTES // 2))
         yield
@@ -62,27 +58,29 @@ class Server(launcher.Server):
         return [(int(next(part for part in text.split("\0")[1:] if part.isdigit())), text[2]) for text in held]
 
 
-class Store:
-    """Starts the servers of BACKEND below DIRECTORY.  The caller must call stop(), and remove the directory."""
+class Store(Servers):
+    """Starts the servers of BACKEND below DIRECTORY, and kills them on exit.  Their data survives a restart."""
 
     def __init__(self, backend, directory):
+        super().__init__(directory)
         self.backend = backend
         self.files = os.path.join(directory, "locks")
-        homes = [os.path.join(directory, str(number)) for number in range(backend.servers)]
-        for path in homes or [self.files]:
-            os.mkdir(path)
-        self.servers = [Server(home) for home in homes]
+        os.mkdir(self.files)
+        self.servers = [self.start("appendonly yes", "appendfsync no", unix=True) for _ in range(backend.servers)]
+
+    def create(self, directory, *lines, **properties):
+        return FaultyServer(directory, *lines, **properties)
 
     def url(self, sockets=()):
         """The value of NETFLOCK_URL.  SOCKETS, one for each server, are used instead of the servers' own."""
         sockets = sockets or [server.address for server in self.servers]
         return " ".join("unix://" + path for path in sockets) or "file:" + self.files
 
-    def wait_until_usable(self, netflock, ttl_ms):
+    def wait_until_usable(self, ttl_ms):
         """A new quorum grants nothing at first (rules.md: the young do not count)."""
         if self.backend.distrusts_restarts:
-            subprocess.run([netflock, "-t", f"{ttl_ms}ms", "-w", "60s", "warm-up", "--", "true"], check=True,
-                           env=dict(os.environ, NETFLOCK_URL=self.url()), stderr=subprocess.DEVNULL)
+            subprocess.run([NETFLOCK, "-t", f"{ttl_ms}ms", "-w", "60s", "warm-up", "--", "true"], check=True,
+                           env=environment(self.url()), stderr=subprocess.DEVNULL)
 
     def delete(self, lock):
         """Remove the key or the file of LOCK without telling its holder."""
@@ -102,7 +100,3 @@ class Store:
             return held + [key for key in keys if key.endswith(BUSY_KEYS)]
         return [name for server in self.servers for request in (("KEYS", "*"), ("PUBSUB", "CHANNELS"))
                 for name in server.probe(*request) or []]
-
-    def stop(self):
-        for server in self.servers:
-            server.kill()

@@ -61,16 +61,17 @@ import time
 from typing import NamedTuple
 
 sys.dont_write_bytecode = True
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [HERE, os.path.join(HERE, "../lib/tools"), os.path.join(HERE, "../lib/runner")]
-import chaos  # noqa: E402
-import pace  # noqa: E402
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
+from chaos import SLACK_MS  # noqa: E402
 from backends import BACKENDS  # noqa: E402
+from runner import pace  # noqa: E402
+from runner.tap import Tap  # noqa: E402
 from store import Store  # noqa: E402
-from tap import Tap  # noqa: E402
+from tools.children import send  # noqa: E402
+from tools.metronome import Metronome, boottime  # noqa: E402
+from tools.program import NETFLOCK, TOOLS, environment  # noqa: E402
 
-TOOLS = os.path.join(HERE, "..", "..", "build", "tools")
-INJECT, EXCLUSIVE = os.path.join(TOOLS, "inject"), os.path.join(TOOLS, "exclusive")
+INJECT, EXCLUSIVE = str(TOOLS / "inject"), str(TOOLS / "exclusive")
 # Milliseconds, with room for a machine that is ROOM times slower than an idle one; on a slower one all of them are longer.
 ROOM = 2
 TTL = 1050  # 1 s is too short for netflock
@@ -143,14 +144,15 @@ class Run:
     count = 0
     guard = threading.Lock()
 
-    def __init__(self, backend, case, directory, metronome):
+    def __init__(self, sweep, case):
         with Run.guard:
             Run.count += 1
             self.lock = f"l{Run.count}"
-        self.backend, self.case, self.metronome = backend, case, metronome
-        self.began = self.ended = chaos.boottime()
-        self.files = {kind: os.path.join(directory, f"{self.lock}.{kind}") for kind in ("out", "err", "token", "lock", "rival", "name", "conf")}
-        self.flock = os.path.join(directory, "flock")
+        self.backend, self.case, self.metronome, self.env = sweep.backend, case, sweep.metronome, sweep.env
+        self.began = self.ended = boottime()
+        self.files = {kind: os.path.join(sweep.directory, f"{self.lock}.{kind}")
+                      for kind in ("out", "err", "token", "lock", "rival", "name", "conf")}
+        self.flock = os.path.join(sweep.directory, "flock")
         if case.scenario in FDS + FLOCKS:
             self.lock = os.path.realpath(self.files["name"])
         self.processes, self.calls, self.timers = [], [], []
@@ -161,19 +163,19 @@ class Run:
         self.stderr_failed = False
         self.slow = slowness()
         # The injected fault may keep the holder from noticing the reset, so the bound is the end of its lease.
-        self.allowed_overlap_ms = self.ms(TTL) if case.scenario in RESETS and not backend.reset_waits else 0
+        self.allowed_overlap_ms = self.ms(TTL) if case.scenario in RESETS and not self.backend.reset_waits else 0
 
     def ms(self, least):
         return int(least * self.slow)
 
-    def start(self, *argv, **more):
-        process = subprocess.Popen(argv, stdout=more.pop("stdout", subprocess.DEVNULL), **more)
+    def start(self, *argv, stdout=subprocess.DEVNULL, env=None, **more):
+        process = subprocess.Popen(argv, stdout=stdout, env=env or self.env, **more)
         self.processes.append(process)
         return process
 
     def netflock(self, *words):
         """The command line for WORDS and this run's lock."""
-        return [chaos.NETFLOCK, *words, *self.backend.options, self.lock]
+        return [NETFLOCK, *words, *self.backend.options, self.lock]
 
     def read(self, kind):
         with open(self.files[kind], encoding="utf-8", errors="replace") as f:
@@ -210,9 +212,9 @@ class Run:
         read, low = os.pipe()
         write = fcntl.fcntl(low, fcntl.F_DUPFD_CLOEXEC, 10)  # 9 is for the lock
         os.close(low)
-        inject, environment = [INJECT, str(write), ROLES[case.scenario], self.fault()], None
+        inject, env = [INJECT, str(write), ROLES[case.scenario], self.fault()], None
         if case.scenario in FLOCKS:
-            argv, environment = [self.flock, self.lock, *self.first_work()], self.configure(ttl)
+            argv, env = [self.flock, self.lock, *self.first_work()], self.configure(ttl)
         with open(self.files["out"], "wb") as out, open(self.files["err"], "wb") as err, open(self.files["token"], "wb") as token:
             if case.scenario in SCRIPTS:
                 self.script = self.start("sh", "-c", SCRIPT, *self.shell_work(), stdin=subprocess.PIPE, bufsize=0, stdout=out,
@@ -220,11 +222,11 @@ class Run:
                 argv = self.netflock("acquire", "-t", ttl, "--pid", str(self.script.pid))
             if case.scenario in FDS:
                 self.script = self.start("bash", "-c", FD_SCRIPT, *self.shell_work(), self.lock, self.files["err"], *inject,
-                                         chaos.NETFLOCK, "-t", ttl, *self.backend.options, "9", stdin=subprocess.PIPE,
+                                         NETFLOCK, "-t", ttl, *self.backend.options, "9", stdin=subprocess.PIPE,
                                          bufsize=0, stdout=out, stderr=subprocess.DEVNULL, pass_fds=[write])
             else:
                 self.start(*inject, *argv, stdin=subprocess.DEVNULL, stdout=token if self.script else out, stderr=err,
-                           pass_fds=[write], env=environment)
+                           pass_fds=[write], env=env)
         os.close(write)
         return read
 
@@ -232,7 +234,7 @@ class Run:
         """The environment for flock, which has no options for the lease and the protocol."""
         with open(self.files["conf"], "w", encoding="utf-8") as f:
             f.write(f"ttl = {ttl}\nprotocol = {self.backend.protocol or 'netflock'}\n")
-        return {**os.environ, "NETFLOCK_CONFIG": self.files["conf"]}
+        return {**self.env, "NETFLOCK_CONFIG": self.files["conf"]}
 
     def rival_terms(self):
         """The default lease of 30 s is longer than a case.  That matters where a waiter may have to wait it out."""
@@ -289,8 +291,7 @@ class Run:
             self.competitor.wait(sum(end - begin for begin, end in self.metronome.stalls() if end > self.began))
         if self.competitor.poll() is None and self.case.role not in WORKERS and not self.is_command() and self.backend.expires:
             self.hung = "the lock does not pass on while it is stopped"
-        with contextlib.suppress(ProcessLookupError):
-            os.kill(self.struck[0], signal.SIGCONT)
+        send(signal.SIGCONT, self.struck[0])
 
     def is_command(self):
         return self.case.scenario in FLOCKS and self.case.role == "command"
@@ -323,7 +324,7 @@ class Run:
         late = re.match(r"late (\d+)", self.read("rival") if self.competitor else "")
         self.late = int(late[1]) if late else 0
         self.alive = self.competitor and self.competitor.returncode == ALIVE
-        self.ended = chaos.boottime()
+        self.ended = boottime()
         for path in self.files.values():
             if os.path.exists(path):
                 os.unlink(path)
@@ -339,7 +340,7 @@ class Run:
         excess = self.late - self.allowed_overlap_ms
         # A command that starts after its lock was freed finds the competitor at work.
         intruded = "overlap" in self.did and not self.allowed_overlap_ms
-        if self.alive or intruded or (excess > 0 and self.stall_ms() < chaos.SLACK_MS + excess):
+        if self.alive or intruded or (excess > 0 and self.stall_ms() < SLACK_MS + excess):
             yield "survivor", "something of it lives while the next one has the lock"
         if self.status == 0 and not (self.token if self.script else whole):
             yield "silent zero", "no token" if self.script else "the command was killed" if began else "nothing ran"
@@ -396,8 +397,8 @@ def repetitions(calls):
 
 
 class Sweep:
-    def __init__(self, options, directory, metronome):
-        self.options, self.directory, self.metronome = options, directory, metronome
+    def __init__(self, options, directory, metronome, env):
+        self.options, self.directory, self.metronome, self.env = options, directory, metronome, env
         self.backend = BACKENDS[options.backend]
         self.runs = self.missed = self.late = 0
         self.findings = {}  # {(kind, case): what was seen}
@@ -408,7 +409,7 @@ class Sweep:
         That run is not judged, because it traces both the keeper and the front.  On a busy host, each of them can then need more
         than a lease to search /proc.  A case traces only one of them.
         """
-        calls = Run(self.backend, Case(scenario, "", 0, ""), self.directory, self.metronome).play().calls
+        calls = Run(self, Case(scenario, "", 0, "")).play().calls
         calls = [(role, number, call_names().get(call, "")) for role, number, call in calls]
         names = [name for _, _, name in calls]
         # The last that the loader does is to give back what it knows of libraries.
@@ -441,7 +442,7 @@ class Sweep:
         return faultless + (found if self.options.all else found[:self.options.sample])
 
     def play(self, case):
-        run = Run(self.backend, case, self.directory, self.metronome).play()
+        run = Run(self, case).play()
         for kind, what in run.findings():
             self.findings[kind, case] = run.describe(kind, what)
             print("# found: " + self.findings[kind, case], flush=True)
@@ -492,25 +493,17 @@ def main():
     parser.add_argument("--jobs", type=int, default=24)
     parser.add_argument("--only", action="append", default=[])
     options = parser.parse_args()
-    for variable in [v for v in os.environ if v.startswith("NETFLOCK_") or v in ("REDIS_URL", "REDISCLI_AUTH")]:
-        if variable not in ("NETFLOCK_JOB",):
-            del os.environ[variable]
     print(f"# seed {options.seed}", flush=True)
-    metronome = chaos.Metronome()
+    metronome = Metronome()
     # The threads of keep_pace() may write a file while the directory is being removed.
     with tempfile.TemporaryDirectory(prefix="sweep", ignore_cleanup_errors=True) as directory:
         if not pace.FILE:
             keep_pace(directory)
-        os.symlink(os.path.abspath(chaos.NETFLOCK), os.path.join(directory, "flock"))
-        store = Store(BACKENDS[options.backend], directory)
-        os.environ.update(NETFLOCK_URL=store.url(), NETFLOCK_CONFIG="/dev/null")
-        sweep = Sweep(options, directory, metronome)
-        try:
-            store.wait_until_usable(chaos.NETFLOCK, int(TTL * slowness()))
+        os.symlink(NETFLOCK, os.path.join(directory, "flock"))
+        with Store(BACKENDS[options.backend], directory) as store, contextlib.closing(metronome):
+            sweep = Sweep(options, directory, metronome, environment(store.url()))
+            store.wait_until_usable(int(TTL * slowness()))
             sweep.go()
-        finally:
-            store.stop()
-            metronome.stop()
     return sweep.report()
 
 

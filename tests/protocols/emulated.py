@@ -21,10 +21,10 @@ import compared_histories  # noqa: E402
 import directed  # noqa: E402
 from compared_histories import SEED  # noqa: E402
 from comparison import Comparison  # noqa: E402
-from harness import HERE, PATIENCE, Connection, Server, Tap, pace, scripts  # noqa: E402
-
-sys.path.append(os.path.join(HERE, '../lib/tools'))
-from lua54 import Interpreter, sha1  # noqa: E402
+from harness import PATIENCE, Server, Tap, scripts  # noqa: E402
+from runner import pace  # noqa: E402
+from tools.lua54 import Interpreter, sha1  # noqa: E402
+from tools.resp import Connection  # noqa: E402
 
 PRODUCT = os.environ.get('PRODUCT', 'dragonfly')
 # The scripts serve several queues in the order of next(), which Lua 5.4 draws at random.  A comparison needs one order.

@@ -17,11 +17,12 @@ import sys
 import tempfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, os.path.join(HERE, '../lib/runner'))
-import launcher  # noqa: E402
-import pace  # noqa: E402
-from launcher import Connection, Refused  # noqa: E402
-from tap import Tap  # noqa: E402,F401
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, '../../lib')))
+sys.path.append(os.path.join(HERE, '../lib/runner'))  # for operations/records.py
+from runner import pace  # noqa: E402
+from runner.tap import Tap  # noqa: E402,F401
+from tools.resp import Connection, Refused  # noqa: E402
+from tools.servers import Servers  # noqa: E402
 
 SOURCES = os.path.join(HERE, '..', '..', 'src')
 OPERATIONS = ('acquire', 'renew', 'release', 'reset', 'pause', 'roster', 'enlist',
@@ -59,22 +60,22 @@ def make_temp_dir():
     return path
 
 
-class Server(launcher.Server):
-    """A throw-away redis-server whose TIME is ours."""
+class Server:
+    """A connection to a private server that has the scripts, and whose TIME is ours."""
 
     def __init__(self):
-        directory = make_temp_dir()
-        # Its thread would spin: its timed waits are on the clock that stands.
-        super().__init__(
-            directory, 'maxclients 4000', 'jemalloc-bg-thread no',
-            environment=dict(os.environ, SERVER_PRELOAD=os.path.join(directory, 'clock.so'),
-                             TEST_CLOCK=os.path.join(directory, 'clock')))
+        self.directory = make_temp_dir()
         self.clock = self.make_clock()
-        self.open()
+        clock = os.path.join(self.directory, 'clock')
+        self.start('maxclients 4000', unix=True,
+                   environment=dict(os.environ, SERVER_PRELOAD=clock + '.so', TEST_CLOCK=clock))
 
-    def open(self):
-        atexit.register(self.kill)
-        self.start()
+    def start(self, *lines, **properties):
+        """The arguments are those of Servers.start()."""
+        servers = Servers(self.directory)
+        atexit.register(servers.close)
+        self.kill = servers.close
+        self.address = servers.start(*lines, **properties).address
         self.connection = self.connect()
         self.load(scripts())
 
@@ -284,7 +285,6 @@ class Party:
         return reply
 
     def renew(self, **more):
-        f = dict(self.fields, **more)
         word, *rest = self.call(
             'renew', self.tail(**more), more.get('fence', self.fence),
             more.get('slot', self.slot), more.get('killed', ''),

@@ -9,30 +9,29 @@ A request either fails with a temporary error, or has the result that it has in
 a stable slot.  No key is created or deleted (rules.md: a moving slot).
 """
 
-import contextlib
 import itertools
 import sys
 import time
 
 sys.dont_write_bytecode = True
 from harness import (TTL, Record, Refused, Server, Tap, World,  # noqa: E402
-                     equal, key_of, launcher, make_temp_dir, pace)
+                     equal, key_of, make_temp_dir)
+from runner import pace  # noqa: E402
+from tools.servers import wait_until  # noqa: E402
 
 NAMES = ('{t}a', '{t}b')
 KEY = key_of(NAMES[0])
 LEASE = 4 * TTL
 TEMPORARY = ('ASK ', 'TRYAGAIN ', 'non local key')
 WRITERS = ('renew', 'release')  # the only requests that may succeed; they are sent last
-PORTS = contextlib.ExitStack()
 
 
 class Node(Server):
     """A master of a cluster.  Its clock is the real one, since the cluster needs timers."""
 
     def __init__(self):
-        launcher.Server.__init__(self, make_temp_dir(), 'cluster-enabled yes', port=launcher.reserve_port(PORTS))
-        self.us = 0
-        self.open()
+        self.directory, self.us = make_temp_dir(), 0
+        self.start('cluster-enabled yes')
         self.id = self.do('CLUSTER', 'MYID')
 
     def set_us(self, us):
@@ -40,9 +39,7 @@ class Node(Server):
 
     def batch(self, commands):
         """The replies to COMMANDS, each of which is sent behind ASKING."""
-        c = self.connection
-        c.socket.sendall(b''.join(c.pack(['ASKING']) + c.pack(words) for words in commands))
-        return [c.read() for _ in range(2 * len(commands))][1::2]
+        return self.connection.batch([request for words in commands for request in (['ASKING'], words)])[1::2]
 
     def ask(self, *words):
         return self.batch([words])[0]
@@ -61,13 +58,9 @@ class Cluster:
     def __init__(self):
         self.nodes = self.source, self.target = Node(), Node()
         self.source.do('CLUSTER', 'ADDSLOTS', *range(16384))
-        self.source.do('CLUSTER', 'MEET', '127.0.0.1', self.target.port)
-        give_up = time.monotonic() + 30 * pace.factor()
-        while not all('state:ok' in node.do('CLUSTER', 'INFO') for node in self.nodes) \
-                or self.target.id not in self.source.do('CLUSTER', 'NODES'):
-            if time.monotonic() > give_up:
-                sys.exit('Bail out! the cluster does not come up')
-            time.sleep(0.02)
+        self.source.do('CLUSTER', 'MEET', *self.target.address)
+        wait_until(lambda: all('state:ok' in node.do('CLUSTER', 'INFO') for node in self.nodes)
+                   and self.target.id in self.source.do('CLUSTER', 'NODES'), 'the cluster is up', 30 * pace.factor())
         self.slot = self.source.do('CLUSTER', 'KEYSLOT', KEY)
         self.target.do('CLUSTER', 'SETSLOT', self.slot, 'IMPORTING', self.source.id)
 

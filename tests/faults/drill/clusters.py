@@ -10,9 +10,10 @@ import time
 
 from failovers import REPLICATION_SECONDS
 from operation import Operation, verify
-from runner.launcher import DIE_WITH_PARENT
 from runner.pace import factor
-from tools.topology import HOST, SLOTS, Link, cluster_is_up, url, wait_until
+from tools.children import DIE_WITH_PARENT
+from tools.servers import HOST, SLOTS, cluster_is_up, url, wait_until
+from tools.slow_link import Link
 
 NODE_TIMEOUT_MS = 15000  # the default
 SHORT_NODE_TIMEOUT_MS = 5000

@@ -44,10 +44,10 @@ from names import AllNameServersDead, FirstNameServerDead, MissingName, MovedNam
 from partitions import ClusterPartition, SentinelPartition  # noqa: E402
 from restarts import CleanRestart, CrashRestart, RollingRestart  # noqa: E402
 from rounds import run_rounds  # noqa: E402
-from runner.files import ROOT  # noqa: E402
-from runner.launcher import die_with_parent  # noqa: E402
 from runner.privileges import can_unshare, pretend_to_be_root  # noqa: E402
 from runner.processes import adopt_orphans, kill_all, living  # noqa: E402
+from tools.children import die_with_parent  # noqa: E402
+from tools.program import NETFLOCK  # noqa: E402
 
 # The slowest come first, so that none of them runs alone at the end.
 OPERATIONS = {kind.name: kind for kind in (
@@ -81,8 +81,7 @@ def parse_arguments():
     for name in settings.operations:
         if name not in OPERATIONS:
             parser.error(f"unknown operation '{name}': choose from {', '.join(OPERATIONS)}")
-    settings.netflock = os.path.abspath(os.environ.get("NETFLOCK") or os.path.join(ROOT, "build", "netflock"))
-    for program in filter(None, (settings.netflock, settings.mixed, os.environ.get("REDIS_SERVER"))):
+    for program in filter(None, (NETFLOCK, settings.mixed, os.environ.get("REDIS_SERVER"))):
         if not shutil.which(program):
             parser.error(f"cannot execute '{program}'")
     return settings

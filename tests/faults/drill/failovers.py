@@ -4,7 +4,7 @@
 import time
 
 from operation import Operation, verify
-from tools.topology import HOST, url, wait_until
+from tools.servers import HOST, sentinel_url, url, wait_until
 
 DOWN_AFTER_MS = 30000  # Sentinel's default
 FAILOVER_TIMEOUT_MS = 5000  # the default would allow one automatic failover in six minutes
@@ -38,7 +38,7 @@ class SentinelOperation(Operation):
         if not self.planned:
             lines.append(f"sentinel failover-timeout db {FAILOVER_TIMEOUT_MS}")
         self.sentinels = self.servers.sentinels(self.nodes[0], *lines)
-        self.url = url(*self.sentinels, scheme="redis+sentinel") + "/db"
+        self.url = sentinel_url(self.sentinels)
 
     def prepare(self):
         self.old = self.master()

@@ -8,7 +8,7 @@ import subprocess
 import threading
 import time
 
-from runner.launcher import DIE_WITH_PARENT
+from tools.children import DIE_WITH_PARENT
 
 # Before Python 3.11.5, vfork() blocks all threads until the child runs, which delays their timestamps under load.
 subprocess._USE_VFORK = False

@@ -5,13 +5,13 @@ Call start_holders(), start_traffic(), stop(), drain(), retry_once_jobs() and dr
 """
 
 import itertools
-import os
 import random
 import threading
 import time
 
 from job import Job, Lock
-from tools.topology import wait_until
+from tools.program import environment
+from tools.servers import wait_until
 from verdict import BUSY
 
 SHARED, NONBLOCK = ("--shared",), ("-n",)
@@ -26,13 +26,6 @@ def schedule_options(due):
     -E tells a skip from a run.
     """
     return ("--schedule", time.strftime("TZ=UTC %M %H %d %m *", time.gmtime(due)), "-E", str(BUSY))
-
-
-def job_environment(url):
-    """Remove the caller's settings.  NETFLOCK_JOB is the mark by which tests/run finds left-over processes."""
-    kept = {name: value for name, value in os.environ.items()
-            if not name.startswith("NETFLOCK_") or name == "NETFLOCK_JOB"}
-    return dict(kept, NETFLOCK_URL=url, NETFLOCK_CONFIG="/dev/null")
 
 
 class Load:
@@ -61,7 +54,7 @@ class Load:
     def submit(self, lock, options=(), seconds=0.1, may_be_busy=False, due=None):
         job = Job(lock, (*options, *(schedule_options(due) if due else ())), seconds, may_be_busy, due)
         job.host = self.operation.host_for(job)
-        job.thread = self.in_background(job.run, self.directory, job_environment(job.host.url), site=job.host.site)
+        job.thread = self.in_background(job.run, self.directory, environment(job.host.url), site=job.host.site)
         self.jobs.append(job)
         return job
 

@@ -9,7 +9,8 @@ from job import Host
 from nameserver import NAME, start_name_servers
 from network import Network, SiteServer
 from operation import Operation, verify
-from tools.topology import url, wait_until
+from tools.program import NETFLOCK
+from tools.servers import url, wait_until
 
 LEASE_SECONDS = 30  # the default
 SERVER_LEASE_SECONDS = LEASE_SECONDS * 13 / 12  # the server keeps a lease a twelfth longer
@@ -43,7 +44,7 @@ class NameTrouble(NameOperation):
     def host_for(self, job):
         """The other program of a mixed run is given the address, and so has no trouble."""
         program = next(self.programs)
-        return Host(program, self.url if program == self.netflock else url(self.server), self.servers.near)
+        return Host(program, self.url if program == NETFLOCK else url(self.server), self.servers.near)
 
     def perform(self, timeline):
         timeline.lookup = self.lookup_seconds
@@ -103,7 +104,7 @@ class MovedName(NameOperation):
 
     def host_for(self, job):
         """The other program of a mixed run gets only jobs that have never seen the old address."""
-        return Host(next(self.programs) if self.moved else self.netflock, self.url, self.servers.near)
+        return Host(next(self.programs) if self.moved else NETFLOCK, self.url, self.servers.near)
 
     def perform(self, timeline):
         timeline.durable = time.monotonic() - REPLICATION_SECONDS

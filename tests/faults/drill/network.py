@@ -10,7 +10,7 @@ import os
 import subprocess
 import threading
 
-from tools.topology import HOST, Server, ServerError, Servers
+from tools.servers import HOST, Server, ServerError, Servers
 
 CLONE_NEWNS, CLONE_NEWNET = 0x20000, 0x40000000
 DROP_ALL = """table inet cut {

@@ -5,7 +5,8 @@ import itertools
 
 from job import Host
 from runner.pace import factor
-from tools.topology import ServerError, Servers, wait_until
+from tools.program import NETFLOCK
+from tools.servers import ServerError, Servers, wait_until
 
 # Sentinels ping once a second.  With a limit of 1 s they often take a new master for dead, and fail over again.
 DETECTION_MS = 2000
@@ -36,8 +37,7 @@ class Operation:
 
     def __init__(self, servers, settings):
         self.servers, self.default_timeouts = servers, settings.default_timeouts
-        self.netflock, self.mixed = settings.netflock, settings.mixed
-        self.programs = itertools.cycle(filter(None, (self.netflock, self.mixed)))
+        self.programs = itertools.cycle(filter(None, (NETFLOCK, settings.mixed)))
         self.nodes, self.url = [], None
 
     def set_up(self):

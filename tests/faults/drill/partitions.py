@@ -13,7 +13,8 @@ from failovers import REPLICATION_SECONDS, SentinelOperation
 from job import Host
 from network import Network
 from operation import Operation, verify
-from tools.topology import wait_until
+from tools.program import NETFLOCK
+from tools.servers import wait_until
 
 FAR_SHARE = 1 / 3  # of the newcomers
 PATIENCE_SECONDS = 180  # for a failover or a lease, also with --default-timeouts
@@ -28,7 +29,7 @@ class Partition(Operation):
     def host_for(self, job):
         is_far_holder = job.lock.cut_off and job.seconds is None
         if is_far_holder or (self.far_newcomers and random.random() < FAR_SHARE):
-            return Host(self.netflock, self.url, self.servers.far, cut_off=True)
+            return Host(NETFLOCK, self.url, self.servers.far, cut_off=True)
         return Host(next(self.programs), self.url, self.servers.near)
 
     def at_near_site(self, servers):

@@ -6,13 +6,13 @@ import random
 import time
 
 from operation import Operation, verify
-from runner.files import ROOT
-from tools.topology import url, wait_until
+from tools.program import TOOLS
+from tools.servers import url, wait_until
 
 DOWNTIME_SECONDS = (0.5, 2.0)
 ROLLING_PAUSE_SECONDS = 3
 CLOCK_STEP_MS = 3600 * 1000
-CLOCK_SHIM = os.path.join(ROOT, "build", "tools", "clockshim.so")
+CLOCK_SHIM = str(TOOLS / "clockshim.so")
 
 
 class Restart(Operation):

@@ -5,18 +5,17 @@ import subprocess
 import tempfile
 import time
 
-import redis
 from load import Load
 from report import print_round
 from runner.pace import factor
-from tools.topology import ServerError
+from tools.servers import ServerError
 from verdict import OTHER, Finding, Result, Timeline, judge
 
 LEAD_SECONDS = 2  # traffic before the operation
 TAIL_SECONDS = 3  # traffic after the servers have recovered
 # The age of the holders differs from round to round, so that the operation meets each phase of their renewals.
 AGE_STEP_SECONDS, AGE_LIMIT_SECONDS = 3.7, 10
-SERVER_ERRORS = (ServerError, redis.RedisError, subprocess.TimeoutExpired)
+SERVER_ERRORS = (ServerError, subprocess.TimeoutExpired)
 
 
 def run_round(operation, number, settings):

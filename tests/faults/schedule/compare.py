@@ -30,10 +30,10 @@ sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 import model  # noqa: E402
 from model import BOUNDS, DAY, HOUR, MINUTE, NAMES, Entry  # noqa: E402
-from runner.files import ROOT  # noqa: E402
 from runner.tap import Tap  # noqa: E402
+from tools.program import BUILD  # noqa: E402
 
-PROGRAM = os.path.join(os.environ.get("NETFLOCK_BUILD", os.path.join(ROOT, "build")), "due-times")
+PROGRAM = os.path.join(os.environ.get("NETFLOCK_BUILD", BUILD), "due-times")
 STEADY_ZONES = {"UTC": 0, "Asia/Kolkata": 330, "<+0545>-5:45": 345, "Etc/GMT+12": -720, "Etc/GMT-14": 840}  # minutes
 NICKNAMES = ("@hourly", "@daily", "@midnight", "@weekly", "@monthly", "@yearly", "@annually")
 TIMES = (1_500_000_000, 4_300_000_000)  # 2017 to 2106, so with 2038 and with 2100, which is no leap year

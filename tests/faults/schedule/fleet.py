@@ -29,7 +29,7 @@ from hosts import CRONTAB, FILES, NETFLOCK, CronPass, Host, Loop, Simulation, wa
 from model import MINUTE, Entry, utc  # noqa: E402
 from runner.pace import factor  # noqa: E402
 from runner.tap import Tap  # noqa: E402
-from tools.topology import url, wait_until  # noqa: E402
+from tools.servers import sentinel_url, url, wait_until  # noqa: E402
 
 PARALLEL = 4  # scenarios with timeouts and elections mostly wait
 RANDOM_EDITS = 20
@@ -209,7 +209,7 @@ def failover(fleet, planned):
     """The passes of 03:15 run during the failover.  If it is PLANNED, the old master goes on accepting writes."""
     master, replica = fleet.servers.replicated(1)
     sentinels = fleet.servers.sentinels(master, "sentinel failover-timeout db 5000")
-    fleet.settings["NETFLOCK_URL"] = url(*sentinels, scheme="redis+sentinel") + "/db"
+    fleet.settings["NETFLOCK_URL"] = sentinel_url(sentinels)
     deploy_steady_jobs(fleet)
     fleet.run(at("03:15"))
     fleet.servers.advance(at("03:15"))

@@ -23,14 +23,11 @@ import tempfile
 import time
 
 from model import HOUR, MINUTE, utc
-from runner.files import ROOT
-from runner.launcher import DIE_WITH_PARENT
 from runner.pace import factor
-from tools.topology import Servers, url
+from tools.children import DIE_WITH_PARENT
+from tools.program import BUILD, NETFLOCK
+from tools.servers import Servers, url, wait_until
 
-BUILD = pathlib.Path(ROOT, "build")
-NETFLOCK = os.path.abspath(os.environ.get("NETFLOCK") or BUILD / "netflock")
-RELEASED = f"{BUILD}/released/447f410f/build/netflock"
 PATIENCE_SECONDS = 60  # for the jobs of one minute
 NAMESPACES = ["unshare", "--mount", "--uts", "--pid", "--kill-child", "--mount-proc"]
 # libfaketime keeps files in /dev/shm.
@@ -100,14 +97,7 @@ def faketime_settings(clock):
 
 
 def wait_for(condition, what):
-    """Unlike topology.wait_until(), this polls often enough to be called in each simulated minute."""
-    deadline, pause = time.monotonic() + PATIENCE_SECONDS * factor(), 0.001
-    while not (value := condition()):
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"waited in vain until {what}")
-        time.sleep(pause)
-        pause = min(pause * 1.5, 0.05)
-    return value
+    return wait_until(condition, what, PATIENCE_SECONDS * factor())
 
 
 def assignments(settings):

@@ -19,12 +19,13 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
-from hosts import CRONTAB, NETFLOCK, RELEASED  # noqa: E402
+from hosts import CRONTAB  # noqa: E402
 from model import DAY, MINUTE  # noqa: E402
 from month import DEFAULT_SEED, Month, check_situations, spans  # noqa: E402
 from oracle import SITUATIONS  # noqa: E402
 from periods import DAILY, FREQUENT, WEEK, Zones, draw_plans  # noqa: E402
 from runner.tap import Tap  # noqa: E402
+from tools.program import NETFLOCK, RELEASED  # noqa: E402
 
 CURRENT, OLD = "this build", "the last release"
 PROGRAMS = {CURRENT: NETFLOCK, OLD: RELEASED}

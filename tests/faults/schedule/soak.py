@@ -29,11 +29,12 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 from fleet import crontab  # noqa: E402
-from hosts import BUILD, CRON_VARIABLES, CRONTAB, FILES, LOOP_NOTE, NETFLOCK, Host, System  # noqa: E402
+from hosts import CRON_VARIABLES, CRONTAB, FILES, LOOP_NOTE, Host, System  # noqa: E402
 from model import MINUTE, Entry, utc  # noqa: E402
-from runner.launcher import Connection  # noqa: E402
 from runner.tap import Tap  # noqa: E402
-from tools.topology import Servers, url  # noqa: E402
+from tools.program import BUILD, NETFLOCK  # noqa: E402
+from tools.resp import Connection  # noqa: E402
+from tools.servers import Servers, url  # noqa: E402
 
 JOBS = {"tick": "* * * * *", "queue": "* * * * *", "orders": "* * * * *", "limited": "* * * * *",
         "even": "*/2 * * * *", "odd": "1-59/2 * * * *", "report": "*/5 * * * *"}

@@ -28,8 +28,9 @@ import threading
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(HERE, '..', 'runner'))
-from launcher import DIE_WITH_PARENT, Connection  # noqa: E402
+sys.path.insert(1, os.path.dirname(HERE))
+from tools.children import DIE_WITH_PARENT  # noqa: E402
+from tools.resp import Connection  # noqa: E402
 
 
 def read_words(stream):

@@ -10,16 +10,14 @@ not take the servers' processors.  Each burst is also run with a tenth of the ca
 
 import os
 import re
-import socket
 import subprocess
 import sys
 import threading
 import time
 
-from peers import TESTS, workplace
-
-sys.path.insert(0, f"{TESTS}/lib")
-from tools.topology import HOST, Servers, url  # noqa: E402
+from common import row, workplace
+from tools.resp import Connection
+from tools.servers import Servers, url
 
 JOBS = 100
 IN_FLIGHT = 200
@@ -30,15 +28,14 @@ class Bystander(threading.Thread):
 
     def __init__(self, server):
         super().__init__(daemon=True)
-        self.connection = socket.create_connection((HOST, server.port))
+        self.connection = Connection(server.address, None)
         self.worst, self.stopped = 0, threading.Event()
         self.start()
 
     def run(self):
         while not self.stopped.wait(0.001):
             sent = time.monotonic()
-            self.connection.sendall(b"PING\r\n")
-            self.connection.recv(64)
+            self.connection.ask("PING")
             self.worst = max(self.worst, time.monotonic() - sent)
 
     def finish(self):
@@ -79,7 +76,7 @@ def burst(netflock, nodes, what, calls, empty):
             ("in scripts", in_scripts * 1000, "ms", ""), ("received", received / 1e6, "MB", ""),
             ("worst PING", worst * 1000, "ms", "")]
     for name, value, unit, goal in rows:
-        print(f"burst|{what}, {calls} calls, {name}|{value:.3f}|{unit}|{goal}", flush=True)
+        row("burst", f"{what}, {calls} calls, {name}", value, unit, goal)
     if sorted(starts) != sorted(jobs) or errors:
         sys.exit(f"{what}: {len(set(starts))} jobs started {len(starts)} times; errors: {errors[:3]}")
     return in_scripts
@@ -93,7 +90,7 @@ def main(netflock, calls):
             for cache in "warm", "empty":
                 what = f"{name}, {cache}"
                 tenth, whole = (burst(netflock, nodes, what, size, cache == "empty") for size in (calls // 10, calls))
-                print(f"burst|{what}, scripts' time for 10 times the calls|{whole / tenth:.3f}|x|10", flush=True)
+                row("burst", f"{what}, scripts' time for 10 times the calls", whole / tenth, "x", 10)
 
 
 if __name__ == "__main__":

@@ -10,26 +10,25 @@ Then each kind takes turns with the same calls of the last release, if that is b
 """
 
 import ast
+import contextlib
 import os
 import random
 import re
-import socket
 import subprocess
 import sys
 from collections import namedtuple
 from itertools import cycle, islice
 from statistics import median
 
-from peers import TESTS, workplace
-
-sys.path.insert(0, f"{TESTS}/lib")
-from tools.topology import HOST, Servers, url  # noqa: E402
+from common import row, workplace
+from tools.program import RELEASED
+from tools.resp import Connection
+from tools.servers import HOST, Servers, url
 
 JOBS = 40
 DAY_MS = 86_400_000
 YEARLY = ["--schedule", "0 0 1 1 *"]
 SKIPPED = 99
-RELEASED = os.path.join(TESTS, "../build/released/447f410f/build/netflock")
 Case = namedtuple("Case", "what status options first has_floor", defaults=(None, False))
 CASES = [
     Case("a skip, -n", SKIPPED, ["-n"], first=["acquire", "--ttl", "1h"]),
@@ -95,12 +94,11 @@ def floor(server, calls):
     """Scripts that only make the Redis calls of one of CALLS, with constant arguments."""
     calls.prepare(server)
     scripts = []
-    with socket.create_connection((HOST, server.port)) as monitor, monitor.makefile() as lines:
-        monitor.sendall(b"MONITOR\r\n")
-        lines.readline()
+    with contextlib.closing(Connection(server.address, 30)) as monitor:
+        monitor.do("MONITOR")
         calls.run(server, 1)
         server.call("PING")
-        while '"PING"' not in (line := lines.readline()):
+        while '"PING"' not in (line := monitor.read()):
             words = [ast.literal_eval("b" + word) for word in re.findall(r'"(?:[^"\\]|\\.)*"', line)]
             if words[0] == b"EVALSHA":
                 scripts.append("")
@@ -139,7 +137,7 @@ def in_random_order(server, kinds, rounds):
 
 
 def print_ratio(what, results, kind, reference):
-    print(f"cost|{what}|{median(took[kind] / took[reference] for took in results):.3f}|x|", flush=True)
+    row("cost", what, median(took[kind] / took[reference] for took in results), "x")
 
 
 def in_units(netflock, server, rounds):
@@ -149,7 +147,7 @@ def in_units(netflock, server, rounds):
         if case.has_floor:
             kinds.append(floor(server, Calls(netflock, server, case)))
     results = in_random_order(server, [yardstick, *kinds], rounds)
-    print(f"cost|{yardstick.what}|{median(took[yardstick] for took in results):.3f}|us|")
+    row("cost", yardstick.what, median(took[yardstick] for took in results), "us")
     for kind in kinds:
         print_ratio(kind.what, results, kind, yardstick)
 

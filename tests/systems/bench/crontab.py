@@ -22,10 +22,8 @@ from pathlib import Path
 from statistics import median
 
 import cost
-from peers import TESTS, workplace
-
-sys.path.insert(0, f"{TESTS}/lib")
-from tools.topology import Servers, url, wait_until  # noqa: E402
+from common import row, workplace
+from tools.servers import Servers, url, wait_until
 
 SIZES = (100, 1000)
 MINUTE = 60
@@ -33,10 +31,6 @@ IDLE_HOURS = 12
 HEADS = {"same file": "", "own variable": "NODE={}\n"}
 # Followed by a host name and a command.
 ON_HOST = ["unshare", "--uts", *(["--map-root-user"] if os.getuid() else []), "sh", "-c", 'hostname "$0" && exec "$@"']
-
-
-def row(what, value, unit, goal=""):
-    print(f"crontab|{what}|{value:.3f}|{unit}|{goal}", flush=True)
 
 
 def avoid_minute_change(margin=10):
@@ -87,8 +81,8 @@ def count_resources(server, what, argv):
     before = connections()
     run(["strace", "-o", "trace", "-e", "trace=%process", *argv], [])
     trace = Path("trace").read_text().split(f'execve("{NETFLOCK}"', 1)[1]  # ON_HOST has its own fork
-    row(f"{what}, connections", connections() - before - 1, "", 1)  # INFO has its own
-    row(f"{what}, forks", len(re.findall(r"^(clone3?|v?fork)\(", trace, re.M)), "", 0)
+    row("crontab", f"{what}, connections", connections() - before - 1, "", 1)  # INFO has its own
+    row("crontab", f"{what}, forks", len(re.findall(r"^(clone3?|v?fork)\(", trace, re.M)), "", 0)
 
 
 def units_per_pass(server, argv, rounds):
@@ -99,13 +93,14 @@ def units_per_pass(server, argv, rounds):
 def measure_idle(server, size, rounds, *options):
     crontab, what = Crontab(size, IDLE_HOURS, *options), " ".join((f"{size} jobs, idle", *options))
     count_resources(server, what, crontab.argv)
-    row(f"{what}, server units", units_per_pass(server, crontab.argv, rounds), "x", 3)
+    row("crontab", f"{what}, server units", units_per_pass(server, crontab.argv, rounds), "x", 3)
 
 
 def measure_claimed(server, crontab, rounds):
     what = f"{crontab.size} jobs, all claimed"
     count_resources(server, what, crontab.argv)
-    row(f"{what}, server units per job", units_per_pass(server, crontab.argv, rounds) / crontab.size, "x", 0.5)
+    row("crontab", f"{what}, server units per job",
+        units_per_pass(server, crontab.argv, rounds) / crontab.size, "x", 0.5)
 
 
 def measure_due(server, crontab, rounds):
@@ -115,8 +110,8 @@ def measure_due(server, crontab, rounds):
 
     what, calls = f"{crontab.size} jobs, all due", SeparateCalls(crontab)
     results = [{kind: seconds(kind) for kind in random.sample([crontab, calls], 2)} for _ in range(rounds)]
-    row(f"{what}, a pass", median(took[crontab] for took in results), "s")
-    row(f"{what}, a pass / separate calls", median(took[crontab] / took[calls] for took in results), "x", 1)
+    row("crontab", f"{what}, a pass", median(took[crontab] for took in results), "s")
+    row("crontab", f"{what}, a pass / separate calls", median(took[crontab] / took[calls] for took in results), "x", 1)
 
 
 class SilentCrontab:
@@ -147,7 +142,7 @@ def measure_silent(server, what, rounds):
 
     default, as_cron = kinds = SilentCrontab(SIZES[0]), SilentCrontab(SIZES[0], "--as-cron")
     results = [{kind: seconds(kind) for kind in random.sample(kinds, 2)} for _ in range(rounds)]
-    row(f"{default.size} silent jobs, {what}, --as-cron / without",
+    row("crontab", f"{default.size} silent jobs, {what}, --as-cron / without",
         median(took[as_cron] / took[default] for took in results), "x", 1.3)
 
 
@@ -198,7 +193,7 @@ def measure_standby(server, fleet, what, rounds):
 
     fleet.serve_minute()
     count_resources(server, what, fleet.standby)
-    row(f"{what}, server units", median(units() for _ in range(rounds)), "x", 4)
+    row("crontab", f"{what}, server units", median(units() for _ in range(rounds)), "x", 4)
 
 
 def measure_takeover(fleet, what):
@@ -210,7 +205,7 @@ def measure_takeover(fleet, what):
         starts = [(line.strip(), time.monotonic() - began) for line in standby.stdout]
     if standby.returncode != 0 or sorted(name for name, _ in starts) != sorted(fleet.names):
         sys.exit(f"{what}: status {standby.returncode}, {len(starts)} of {len(fleet.names)} starts")
-    row(f"{what}, takeover delay", starts[0][1], "s", 10)
+    row("crontab", f"{what}, takeover delay", starts[0][1], "s", 10)
 
 
 def measure_fleets(server, rounds):
@@ -251,9 +246,9 @@ def measure_loops(server):
             sys.exit("a loop has made no pass within a minute")
         for size, loop, slept in zip(SIZES, loops, sleeps):
             what = f"{size} jobs, idle --loop"
-            row(f"{what}, wake-ups per minute", status_field(loop, "voluntary_ctxt_switches") - slept, "", 2)
-            row(f"{what}, resident memory", status_field(loop, "VmRSS") * 1024 / 1e6, "MB", 5)
-            row(f"{what}, peak memory", status_field(loop, "VmHWM") * 1024 / 1e6, "MB", 5)
+            row("crontab", f"{what}, wake-ups per minute", status_field(loop, "voluntary_ctxt_switches") - slept, "", 2)
+            row("crontab", f"{what}, resident memory", status_field(loop, "VmRSS") * 1024 / 1e6, "MB", 5)
+            row("crontab", f"{what}, peak memory", status_field(loop, "VmHWM") * 1024 / 1e6, "MB", 5)
 
 
 def main(rounds, only_as_cron):

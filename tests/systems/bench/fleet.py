@@ -21,15 +21,12 @@ import time
 from pathlib import Path
 from statistics import mean, median
 
-import redis
-
 from crontab import HEADS, IDLE_HOURS, MINUTE
-from peers import TESTS, workplace
+from common import row, workplace
+from tools.program import TOOLS
+from tools.resp import Connection, parse_info
+from tools.servers import Servers, url
 
-sys.path.insert(0, f"{TESTS}/lib")
-from tools.topology import HOST, Servers, url  # noqa: E402
-
-TOOLS = Path(TESTS, "../build/tools").resolve()
 SMALL, LARGE = 3, 1000
 JOBS = 10
 WARM_UP_ROUNDS = 3
@@ -59,20 +56,20 @@ class Fleet:
     def __init__(self, servers, clock, size, head):
         shim = {"CLOCKSHIM": str(clock.file)}
         server = servers.start(environment={**os.environ, **shim, "SERVER_PRELOAD": f"{TOOLS}/fastclockshim.so"})
-        self.client = redis.Redis(HOST, server.port)
-        self.schedstat = Path(f"/proc/{self.client.info('server')['process_id']}/schedstat")
+        self.client = Connection(server.address, 30)
+        self.schedstat = Path(f"/proc/{server.info('server')['process_id']}/schedstat")
         self.environment = {**shim, "LD_PRELOAD": f"{TOOLS}/clockshim.so:{TOOLS}/hostshim.so", "TZ": "UTC",
                             "NETFLOCK_URL": url(server), "NETFLOCK_CONFIG": os.devnull}
         self.hosts, self.head = [f"web-{number:04}" for number in range(size)], head
         hour = (time.gmtime().tm_hour + IDLE_HOURS) % 24
         self.jobs = "".join(f"{number} {hour} * * * echo {number}\n" for number in range(JOBS))
         self.costs = collections.defaultdict(list)  # for each group
-        self.client.config_resetstat()
+        self.client.do("CONFIG", "RESETSTAT")
         self.own_bytes = self.traffic()
 
     def traffic(self):
-        stats = self.client.info("stats")
-        return stats["total_net_input_bytes"] + stats["total_net_output_bytes"]
+        stats = parse_info(self.client.do("INFO", "stats"))
+        return int(stats["total_net_input_bytes"]) + int(stats["total_net_output_bytes"])
 
     def processor_us(self):
         return int(self.schedstat.read_text().split()[0]) / 1000
@@ -90,7 +87,7 @@ class Fleet:
             sys.exit(f"{host}: an idle pass has started a job")
 
     def measure_pass(self, host, group):
-        self.client.config_resetstat()
+        self.client.do("CONFIG", "RESETSTAT")
         before = self.processor_us()
         self.make_pass(host)
         cost = {"time": self.processor_us() - before, "bytes": self.traffic() - self.own_bytes}
@@ -120,9 +117,9 @@ def print_rows(files, small, large):
         for group in (*GROUPS, "all"):
             average = mean if group == "all" else median
             few, many = (average(cost[quantity] for cost in fleet.costs[group]) for fleet in (small, large))
-            print(f"fleet|{files}, {group}, {quantity}, {len(large.hosts)} / {SMALL}|{many / few:.3f}|x|{GOAL}")
+            row("fleet", f"{files}, {group}, {quantity}, {len(large.hosts)} / {SMALL}", many / few, "x", GOAL)
             if group == "all":
-                print(f"fleet|{files}, {quantity}, {SMALL} hosts|{few:.3f}|{unit}|", flush=True)
+                row("fleet", f"{files}, {quantity}, {SMALL} hosts", few, unit)
 
 
 def compare(files, size, rounds):

@@ -8,7 +8,6 @@ All holders run at the same time, with default settings.  Each is watched for SE
 """
 
 import contextlib
-import ctypes
 import os
 import re
 import signal
@@ -18,16 +17,14 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from common import TESTS, row, workplace
 from crontab import avoid_minute_change
-from peers import TESTS, workplace
-
-sys.path.insert(0, f"{TESTS}/lib")
-from runner.launcher import reserve_port  # noqa: E402
-from tools.topology import Servers, url, wait_until  # noqa: E402
+from runner.processes import adopt_orphans
+from tools.children import send
+from tools.servers import Servers, reserve_port, sentinel_url, url, wait_until
 
 AGE = 10
 GOAL = 3
-PR_SET_CHILD_SUBREAPER = 36
 PROTOCOLS = ("python-redis-lock", "redis-py", "redilock", "portalocker")
 COMMAND = "netflock $LOCK job"
 # Each is a script, and the name of its lock.  A final "exit" keeps the shell from replacing itself with the job.
@@ -68,8 +65,7 @@ class Holder:
         self.environment = {**os.environ, **settings, "LOCK": lock.format(self.directory)}
         self.root = subprocess.Popen(
             ["sh", "-c", 'bash -c "$0"; exec sleep infinity', script], cwd=self.directory, env=self.environment,
-            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, start_new_session=True,
-            preexec_fn=lambda: ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0))
+            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, start_new_session=True, preexec_fn=adopt_orphans)
 
     def switches(self):
         """The job and the shells sleep throughout, so only netflock's counts change."""
@@ -98,9 +94,7 @@ class Holder:
         """Stop all processes first, so that none reports the death of another."""
         pids = [int(thread.name) for thread in threads(self.root.pid)]
         for number in signal.SIGSTOP, signal.SIGKILL:
-            for pid in pids:
-                with contextlib.suppress(ProcessLookupError):
-                    os.kill(pid, number)
+            send(number, *pids)
         self.root.wait()
 
 
@@ -123,7 +117,7 @@ def set_ups(servers):
     """The environment variables of each.  The quorum comes first, because new servers do not vote at once."""
     urls = {
         "five servers": " ".join(url(servers.start()) for _ in range(5)),
-        "Sentinels": url(*servers.sentinels(servers.start()), scheme="redis+sentinel") + "/db",
+        "Sentinels": sentinel_url(servers.sentinels(servers.start())),
         "cluster": url(*servers.cluster()),
         "a file: lock": f"file://{os.getcwd()}",
     }
@@ -156,7 +150,7 @@ def main(netflock, seconds):
         holders = [stack.enter_context(contextlib.closing(Holder(*case, **settings))) for *case, settings in cases]
         with ThreadPoolExecutor(len(holders)) as pool:
             for holder, rate in zip(holders, pool.map(lambda each: each.wake_ups_per_second(seconds), holders)):
-                print(f"idle|{holder.what}|{rate:.3f}|/s|{GOAL}", flush=True)
+                row("idle", holder.what, rate, "/s", GOAL)
 
 
 if __name__ == "__main__":

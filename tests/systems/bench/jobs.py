@@ -10,6 +10,7 @@ A tenth is failing, and a tenth is held.
 The last rows compare status --check of yearly jobs with that of daily ones.
 """
 
+import itertools
 import json
 import os
 import resource
@@ -18,7 +19,8 @@ import sys
 import time
 from statistics import median
 
-import redis
+from common import row
+from tools.resp import Connection
 
 JOBS = 100_000
 MODELS = ["held", "failing"] + 8 * ["good"]
@@ -35,7 +37,7 @@ def dump(server, name):
     """{suffix: (ms to live, value)} for the lasting keys of a lock.  Those that mark a recent release are left out."""
     key = f"netflock:{{{name}}}"
     suffixes = ("", ":history", ":freed:#summary")
-    return {suffix: (server.pttl(key + suffix), server.dump(key + suffix)) for suffix in suffixes}
+    return {suffix: (server.do("PTTL", key + suffix), server.do("DUMP", key + suffix)) for suffix in suffixes}
 
 
 def run_models(netflock, server):
@@ -49,14 +51,16 @@ def run_models(netflock, server):
         return {name: dump(server, name) for name in set(MODELS)}
 
 
+def restore(server, keys):
+    """KEYS yields the name, the ms to live and the value of each."""
+    while requests := [("RESTORE", *key) for key in itertools.islice(keys, 3000)]:
+        if errors := [reply for reply in server.batch(requests) if reply != "OK"]:
+            raise errors[0]
+
+
 def copy_models(server, models):
-    pipe = server.pipeline(transaction=False)
-    for number in range(JOBS):
-        for suffix, (ttl, value) in models[MODELS[number % len(MODELS)]].items():
-            pipe.restore(f"netflock:{{job/{number:06}/nightly-backup}}{suffix}", ttl, value)
-        if len(pipe) >= 3000:
-            pipe.execute()
-    pipe.execute()
+    restore(server, ((f"netflock:{{job/{number:06}/nightly-backup}}{suffix}", *dumped) for number in range(JOBS)
+                     for suffix, dumped in models[MODELS[number % len(MODELS)]].items()))
 
 
 def measure(netflock, form, path):
@@ -72,21 +76,14 @@ def measure(netflock, form, path):
     return ms / 1000, kib * 1024 / 1e6
 
 
-def row(what, value, unit, goal=""):
-    print(f"jobs|{what}|{value:.3f}|{unit}|{goal}", flush=True)
-
-
 def store_scheduled(netflock, server, schedule):
     """Replace all keys with copies of one job that has just succeeded."""
-    server.flushall()
+    server.do("FLUSHALL")
     subprocess.check_call([netflock, "run", "--schedule", schedule, "model", "--", "true"])
-    pipe = server.pipeline(transaction=False)
     for suffix in ("", ":freed:#summary", ":freed:#schedule"):
         key = "netflock:{model}" + suffix
-        ttl, value = max(server.pttl(key), 0), server.dump(key)
-        for number in range(1, SCHEDULED_JOBS):
-            pipe.restore(f"netflock:{{job/{number:06}}}{suffix}", ttl, value)
-    pipe.execute()
+        dumped = max(server.do("PTTL", key), 0), server.do("DUMP", key)
+        restore(server, ((f"netflock:{{job/{number:06}}}{suffix}", *dumped) for number in range(1, SCHEDULED_JOBS)))
     jobs = json.loads(subprocess.check_output([netflock, "status", "--all", "--json"]))
     if sum(job["schedule"] is not None for job in jobs) != SCHEDULED_JOBS:
         sys.exit(f"{schedule}: some jobs are missing or have no schedule")
@@ -111,25 +108,25 @@ def compare_schedules(netflock, server, rounds):
         for title, yearly in (("@yearly", "@yearly"), ("due in 6 months", distant)):
             ratios = [check_cost(netflock, server, f"TZ={zone} {yearly}") /
                       check_cost(netflock, server, f"TZ={zone} @daily") for _ in range(rounds)]
-            row(f"--check, {title} / @daily, {zone}", median(ratios), "x", YEARLY_GOAL)
-    server.flushall()
+            row("jobs", f"--check, {title} / @daily, {zone}", median(ratios), "x", YEARLY_GOAL)
+    server.do("FLUSHALL")
 
 
 def main(netflock, rounds):
     socket = os.environ["NETFLOCK_URL"][len("unix://"):]
-    server = redis.Redis(unix_socket_path=socket)
+    server = Connection(socket, 60)
     models = run_models(netflock, server)
-    server.flushall()
+    server.do("FLUSHALL")
     copy_models(server, models)
     results = [[measure(netflock, form, socket + ".out") for form in FORMS] for _ in range(rounds)]
-    server.flushall()
+    server.do("FLUSHALL")
     plain = median(each[0][0] for each in results)
-    row(f"status, {JOBS:,} jobs", plain, "s")
+    row("jobs", f"status, {JOBS:,} jobs", plain, "s")
     for (option, _, _), runs in list(zip(FORMS, zip(*results)))[1:]:
         seconds = median(took for took, _ in runs)
-        row(f"status {option}, {JOBS:,} jobs", seconds, "s")
-        row(f"status {option} / status", seconds / plain, "x")
-        row(f"status {option}, peak memory", max(mb for _, mb in runs), "MB")
+        row("jobs", f"status {option}, {JOBS:,} jobs", seconds, "s")
+        row("jobs", f"status {option} / status", seconds / plain, "x")
+        row("jobs", f"status {option}, peak memory", max(mb for _, mb in runs), "MB")
     compare_schedules(netflock, server, rounds)
 
 

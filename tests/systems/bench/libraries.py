@@ -14,8 +14,10 @@ import subprocess
 import sys
 import time
 
+from common import TESTS, row
+
 PROTOCOLS = ["python-redis-lock", "redis-py", "redilock", "portalocker"]
-PEER = [sys.executable, "-B", os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../cli/interop/peer.py")]
+PEER = [sys.executable, "-B", os.path.join(TESTS, "cli/interop/peer.py")]
 TIME = 10  # seconds for anything that is waited for
 
 
@@ -38,8 +40,8 @@ def wrap(netflock, protocol, rounds):
             times[way].append(milliseconds(argv))
     nothing = statistics.median(times["nothing"])
     ours, theirs = (statistics.median(times[way]) - nothing for way in ("netflock", "Python"))
-    row(f"{protocol}: wrap, Python", theirs, "ms")
-    row(f"{protocol}: wrap, netflock", ours, "ms")
+    row("python", f"{protocol}: wrap, Python", theirs, "ms")
+    row("python", f"{protocol}: wrap, netflock", ours, "ms")
 
 
 class Side:
@@ -83,11 +85,7 @@ def hand_over(netflock, protocol, rounds):
             first.finish()
             second.finish()
     for pair in pairs:
-        row(f"{protocol}: from {pair[0]} to {pair[1]}", statistics.median(times[pair]), "ms")
-
-
-def row(what, value, unit):
-    print(f"python|{what}|{value:.3f}|{unit}|", flush=True)
+        row("python", f"{protocol}: from {pair[0]} to {pair[1]}", statistics.median(times[pair]), "ms")
 
 
 def main():

@@ -12,10 +12,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-from peers import TESTS, workplace
-
-sys.path.insert(0, f"{TESTS}/lib")
-from tools.topology import Link, Servers, url  # noqa: E402
+from common import row, workplace
+from tools.servers import Servers, sentinel_url, url
+from tools.slow_link import Link
 
 RTT = 30  # ms; so long that a batch is written before its first reply comes
 NETFLOCK, JOBS = os.path.abspath(sys.argv[1]), int(sys.argv[2])
@@ -52,7 +51,7 @@ def measure(link, what, address, nodes, sentinels=()):
         call(address, words, status)
         # The Sentinels are asked side by side.
         trips = sum(link.trips[n.port] for n in nodes) + max((link.trips[s.port] for s in sentinels), default=0)
-        print(f"slow-link|{JOBS} jobs, {what}: {words}|{trips}|RTT|", flush=True)
+        row("slow-link", f"{JOBS} jobs, {what}: {words}", trips, "RTT")
 
 
 def main():
@@ -64,7 +63,7 @@ def main():
         sentinels = servers.sentinels(master)
         measure(link, "one server", url(one), [one])
         measure(link, "cluster", url(cluster[0]), cluster)
-        measure(link, "Sentinels", url(*sentinels, scheme="redis+sentinel") + "/db", [master], sentinels)
+        measure(link, "Sentinels", sentinel_url(sentinels), [master], sentinels)
 
 
 if __name__ == "__main__":

@@ -16,10 +16,8 @@ import sys
 import time
 
 from idle import AGE, FORMS, Holder, threads, write_programs
-from peers import TESTS, workplace
-
-sys.path.insert(0, f"{TESTS}/lib")
-from tools.topology import Servers, url  # noqa: E402
+from common import row, workplace
+from tools.servers import Servers, url
 
 HOLDERS = 50
 BYSTANDERS = 3000
@@ -100,7 +98,7 @@ def measure(server, what, seconds):
         suspend(server, seconds)
         used = processor_seconds(pids_of(holders)) - before
         check_recovery(holders)
-    print(f"outage|{what}|{used:.3f}|s|{GOAL_PER_SECOND * seconds:g}", flush=True)
+    row("outage", what, used, "s", GOAL_PER_SECOND * seconds)
 
 
 def main(netflock, seconds):

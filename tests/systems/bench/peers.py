@@ -19,11 +19,12 @@ import socket
 import statistics
 import subprocess
 import sys
-import tempfile
 import time
 
-TESTS = os.path.abspath(os.path.join(__file__, "../../.."))
-BUILD = os.path.join(os.path.dirname(TESTS), "build")
+from common import TESTS, row, workplace
+from tools.metronome import boottime
+from tools.program import BUILD
+
 PYTHON = [sys.executable, "-B", os.path.join(TESTS, "cli/interop/peer.py"), "--ttl", "30"]
 WAITERS = 10
 CONTENDERS = 8
@@ -90,7 +91,7 @@ def all_peers(netflock):
 
 def now():
     """In ms, by the clock of the stamps."""
-    return time.clock_gettime(time.CLOCK_BOOTTIME) * 1000
+    return boottime() * 1000
 
 
 def stamp(number):
@@ -170,8 +171,13 @@ def compete(peer):
     peer.unfairness = max(waits) / statistics.median(waits)
 
 
+def on_alarm(*_):
+    raise Failed(f"not done after {TIME} seconds")
+
+
 def in_turn(peers, measure):
     """Who fails is left out from then on."""
+    signal.signal(signal.SIGALRM, on_alarm)
     for peer in random.sample(peers, len(peers)):
         signal.alarm(TIME)
         try:
@@ -186,7 +192,7 @@ def in_turn(peers, measure):
 
 def rows(peers, what, unit, values):
     for peer in peers:
-        print(f"peers|{peer.name}, {what}|{values(peer):.3f}|{unit}|", flush=True)
+        row("peers", f"{peer.name}, {what}", values(peer), unit)
 
 
 def measure_all(peers, rounds):
@@ -218,24 +224,6 @@ def private_etcd():
     finally:
         etcd.kill()
         etcd.wait()
-
-
-def on_alarm(*_):
-    raise Failed(f"not done after {TIME} seconds")
-
-
-@contextlib.contextmanager
-def workplace():
-    """What in_turn() and the measures need: signals, and a directory to work in."""
-    signal.signal(signal.SIGALRM, on_alarm)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    os.environ["BENCH_FIFO"] = "fifo"
-    # Beside the server's socket: the benchmark removes that directory even if all of this is killed.
-    beside = os.path.dirname(os.environ["NETFLOCK_URL"].replace("unix://", ""))
-    with tempfile.TemporaryDirectory(dir=beside) as directory:
-        os.chdir(directory)
-        os.mkfifo("fifo")
-        yield
 
 
 def main():

@@ -21,12 +21,11 @@ from statistics import mean, median
 
 import outage
 from idle import AGE, FORMS, Holder, write_programs
-from peers import TESTS, workplace
+from common import row, workplace
+from tools.program import BUILD
+from tools.servers import Servers, url
 
-sys.path.insert(0, f"{TESTS}/lib")
-from tools.topology import Servers, url  # noqa: E402
-
-RELEASED = os.path.join(TESTS, "../build/optimised/447f410f/build/netflock")
+RELEASED = str(BUILD / "optimised/447f410f/build/netflock")
 VERSIONS = ("current", "released")
 GOAL = 1.10  # no slower, within the noise
 
@@ -135,7 +134,7 @@ def holders_round(server):
 def print_ratio(what, rounds, case):
     ratios = sorted(used[(*case, "current")] / used[(*case, "released")] for used in rounds)
     released_ms = median(used[(*case, "released")] for used in rounds) * 1e3
-    print(f"supervisor|{what}|{median(ratios):.3f}|x|{GOAL}")
+    row("supervisor", what, median(ratios), "x", GOAL)
     print(f"#          from {ratios[0]:.2f} to {ratios[-1]:.2f}; the release takes {released_ms:.1f} ms", flush=True)
 
 

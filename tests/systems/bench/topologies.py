@@ -12,10 +12,10 @@ import os
 import sys
 from statistics import median
 
-from peers import TESTS, Peer, hand_over, in_turn, workplace, wrap
-
-sys.path.insert(0, f"{TESTS}/lib")
-from tools.topology import Link, Servers, url  # noqa: E402
+from common import row, workplace
+from peers import Peer, hand_over, in_turn, wrap
+from tools.servers import Servers, sentinel_url, url
+from tools.slow_link import Link
 
 RTT = 200  # ms; so long that the start of a process hardly counts
 LOCK = "foo"  # its slot, 12182, is in the last third
@@ -25,7 +25,7 @@ TTL = "10s"  # for so long servers that vote are not believed after their start
 def set_ups(netflock, servers):
     """One server, Sentinels, a cluster, a quorum; each has been used once."""
     quorum, one = " ".join(url(servers.start()) for _ in range(5)), servers.start()
-    sentinels = url(*servers.sentinels(one), scheme="redis+sentinel") + "/db"
+    sentinels = sentinel_url(servers.sentinels(one))
     cluster = url(*servers.cluster()[:2])  # the worst case: only nodes that do not have the lock
     urls = {"one server": url(one), "Sentinels": sentinels, "cluster": cluster, "five servers": quorum}
     ways = [Peer(name, [netflock, *(f"--url={each}" for each in text.split()), "-t", TTL, LOCK]) for name, text in urls.items()]
@@ -43,10 +43,6 @@ def repeat(ways, measure, rounds):
         sys.exit(1)
 
 
-def row(what, value, unit, most=""):
-    print(f"topologies|{what}|{value:.3f}|{unit}|{most}", flush=True)
-
-
 def goal(way, most):
     """Sentinels have none: they confirm each script, which takes another round trip."""
     return "" if way.name == "Sentinels" else most
@@ -56,21 +52,23 @@ def on_this_machine(ways, rounds):
     one, *found, five = ways
     repeat(ways, wrap, 30 * rounds)
     repeat([one, *found], hand_over, 8 * rounds)
-    row("one server, /bin/true", median(one.times), "ms")
-    row("one server, hand-over", median(one.gaps), "ms")
+    row("topologies", "one server, /bin/true", median(one.times), "ms")
+    row("topologies", "one server, hand-over", median(one.gaps), "ms")
     for way in found:
-        row(f"{way.name}, /bin/true, with the discovery", median(way.times) / median(one.times), "x")
-        row(f"{way.name}, hand-over, after the discovery", median(way.gaps) / median(one.gaps), "x", goal(way, 1.05))
-    row("five servers, /bin/true", median(five.times) / median(one.times), "x", 1.5)
+        row("topologies", f"{way.name}, /bin/true, with the discovery", median(way.times) / median(one.times), "x")
+        row("topologies", f"{way.name}, hand-over, after the discovery",
+            median(way.gaps) / median(one.gaps), "x", goal(way, 1.05))
+    row("topologies", "five servers, /bin/true", median(five.times) / median(one.times), "x", 1.5)
 
 
 def over_a_link(ways, rounds):
     one, *found, five = ways
     repeat(ways, wrap, 1 + rounds // 3)
-    row("one server over a link, take and give back", median(one.times) / RTT, "RTT")
+    row("topologies", "one server over a link, take and give back", median(one.times) / RTT, "RTT")
     for way in found:
-        row(f"{way.name} over a link, round trips of the discovery", round((median(way.times) - median(one.times)) / RTT), "", goal(way, 2))
-    row("five servers over a link, take and give back", median(five.times) / RTT, "RTT")
+        row("topologies", f"{way.name} over a link, round trips of the discovery",
+            round((median(way.times) - median(one.times)) / RTT), "", goal(way, 2))
+    row("topologies", "five servers over a link, take and give back", median(five.times) / RTT, "RTT")
 
 
 def main():

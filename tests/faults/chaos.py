@@ -60,7 +60,10 @@ SLACK_MS = 50  # the slack follows from the ttl (rules.md: dead before the end)
 OPTIONS = ["-t", f"{TTL_MS}ms", "-k", f"{KILL_MS}ms"]
 RECALL_MS = 400 * SCALE  # the I/O timeout in the scene "cache": a newcomer waits that long for a forgotten holder
 RENEW_MS = TTL_MS / 3
-WARM_UP = 0.1  # seconds: a holder subscribes after that
+# Seconds.  docs/guarantees.md, "Data loss": another call can get the lock of "a job in its first 0.1 s".  A holder
+# begins to subscribe at PLAN_WARM_UP, which leaves it 25 ms for that.
+UNPROTECTED = 0.1
+WAKE_UPS_TO_SUBSCRIBE = 4  # the holder's timer, its renewal thread, and the server for the connection and the request
 WAIT = 10  # seconds: the -w of a contender
 ROUND = 120  # seconds: a longer run is several, with the seeds that follow
 MARK = (1 << 32) + random.SystemRandom().getrandbits(32)  # see tools/marked.c
@@ -536,17 +539,20 @@ def judge_overlaps(scene, amnesia, metronome, tap):
 
 def judge_cache(scene, pairs, metronome, tap):
     def is_exposed(run):
-        """On a busy machine a holder subscribes late, but none that the server has shown as subscribed is excused for that."""
-        least = WARM_UP + 0.05 * pace.factor() + metronome.worst(run.first, run.first + WARM_UP)
-        unsubscribed = scene.subscribed.get(run.beats[0][0], math.inf) - run.first
-        seconds = max(least, min(unsubscribed, WARM_UP + RECALL_MS / 1e3))
-        return checker.was_taken_early(run, scene.runs, scene.amnesia, seconds)
+        """On a busy host, a job subscribes late (docs/internals/limits.md).  Only the measured delay is allowed."""
+        taken = checker.taken_at(run, scene.runs, scene.amnesia)
+        if taken is None:
+            return False
+        has_subscribed = scene.subscribed.get(run.beats[0][0], math.inf) < taken
+        delay = 0.0 if has_subscribed else metronome.delay(run.first, taken, WAKE_UPS_TO_SUBSCRIBE)
+        return taken - run.first < UNPROTECTED * SCALE + delay
 
     def is_excused(run):
         """The release of an exposed run can also free the lock of its successor, if the server has lost that too."""
         return is_exposed(run) or any(later is run and is_exposed(earlier) for _, earlier, later in pairs)
 
     def was_stalled(begin, end):
+        """A holder must answer a recall within the I/O timeout.  It and the server may each be held up once."""
         return metronome.worst(begin, end) >= RECALL_MS / 2e3
 
     counted = [p for p in pairs if not is_excused(p[1]) and not was_stalled(p[2].began, p[2].first)]

@@ -166,10 +166,11 @@ def unknowable(overlap, amnesia):
     return False
 
 
-def was_taken_early(run, runs, amnesia, seconds):
-    """Whether another of RUNS got the lock of RUN before its command had worked for SECONDS (rules.md: a recall)."""
-    return any(other.lock == run.lock and other.ran and other.fence > run.fence
-               and amnesia.granted(other) < min(run.first + seconds, run.ended) for other in runs)
+def taken_at(run, runs, amnesia):
+    """When another of RUNS was granted the lock of RUN, if that was before RUN ended; or else None."""
+    grants = (amnesia.granted(other) for other in runs
+              if other.lock == run.lock and other.ran and other.fence > run.fence)
+    return min((instant for instant in grants if instant < run.ended), default=None)
 
 
 def story(overlap, amnesia):
@@ -339,8 +340,7 @@ def self_test():
         "but not one that is longer than they were": bool(too_long(long, stalls=[(1.5, 1.59)] * 3)),
         "allows a command to begin late if its lock was taken away meanwhile": rising(1.1, 1.25) and rising(1.1, 1.6),
         "but not if that was before, or after": not rising(1.0, 1.1) and not rising(1.55, 1.6),
-        "allows a lock to be taken only from a job that has just begun":
-        was_taken_early(behind[0], behind, Amnesia(epoch=1e-9), 0.1) and not was_taken_early(pair[0], pair, amnesia(), 0.1),
+        "knows when a running job has lost its lock": taken_at(pair[0], pair, amnesia()) == 1.0,
         "finds a success after forgetting": bool(silent_successes(pair, amnesia())),
         "finds one if the server forgot again and the later one came back": bool(silent_successes(pair, amnesia(1.1))),
         "allows one that says that it could not ask": not silent_successes(

@@ -8,7 +8,9 @@ from tools.servers import HOST, sentinel_url, url, wait_until
 
 DOWN_AFTER_MS = 30000  # Sentinel's default
 FAILOVER_TIMEOUT_MS = 5000  # the default would allow one automatic failover in six minutes
-REPLICATION_SECONDS = 0.5  # what a master has confirmed this long before its death has reached its replicas
+# A lock may be lost until a replica has received it (docs/guarantees.md, "Failovers and partitions").  Redis sets no
+# bound on that, so this one is stricter than the manual.
+REPLICATION_SECONDS = 0.5
 
 
 def as_dict(reply):

@@ -15,7 +15,7 @@ from tools.servers import url, wait_until
 LEASE_SECONDS = 30  # the default
 SERVER_LEASE_SECONDS = LEASE_SECONDS * 13 / 12  # the server keeps a lease a twelfth longer
 RESOLVER_TIMEOUT_SECONDS = 5  # the default of glibc
-FOLLOW_SECONDS = 10  # a holder must have followed its server's name after this time
+FOLLOW_SECONDS = 10  # docs/guarantees.md: calls use the old server "for up to 10 s more"
 
 
 class NameOperation(Operation):

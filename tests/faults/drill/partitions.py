@@ -17,6 +17,7 @@ from tools.program import NETFLOCK
 from tools.servers import wait_until
 
 FAR_SHARE = 1 / 3  # of the newcomers
+START_SECONDS = 0.5  # a command whose lock was granted just before the cut starts within this time
 PATIENCE_SECONDS = 180  # for a failover or a lease, also with --default-timeouts
 
 
@@ -41,7 +42,7 @@ class Partition(Operation):
         timeline.durable = time.monotonic() - REPLICATION_SECONDS
         self.servers.cut()
         timeline.switched = time.monotonic()
-        timeline.settled = timeline.switched + REPLICATION_SECONDS
+        timeline.settled = timeline.switched + START_SECONDS
 
     def recover(self, timeline, load):
         timeline.recovered = time.monotonic()

@@ -19,7 +19,6 @@ period_faults() judges one job whose hosts are in several time zones: each perio
 A host whose runs only fail must pass the jobs on, and one with successes must keep them.
 
 The oracle knows nothing of rosters, active hosts or versions of the file: a deployment excuses no loss and no alarm.
-But a plain line's run whose job is renamed meanwhile ends under the old name, so the metrics must not count it.
 Times are true seconds since 1970, and a period is a range of them.
 """
 
@@ -162,6 +161,9 @@ class JobRecord:
 
     def wrong_metrics(self, now, metrics):
         """Return the names of those that are wrong."""
+        # A renamed job gets a copy of the old name's counters before it first starts (rules.md: a counterpart).  A
+        # plain line does not wait for its runs to end, and their releases count them under the old name: the new one
+        # may be on another node, out of the script's reach (netflock-crontab(5), CHANGING THE FILE).
         runs = [run for run in self.ended(now) if run.own and not run.renamed]
         successes = [run for run in runs if not run.failed]
         last = successes[-1] if successes else Run(0)

@@ -50,13 +50,13 @@ from store import Store  # noqa: E402
 from tools import checker, proxy  # noqa: E402
 from tools.children import die_with_parent, send  # noqa: E402
 from tools.metronome import Metronome, boottime  # noqa: E402
+from tools.overlap import is_due_to_stall  # noqa: E402
 from tools.program import BUILD, NETFLOCK, TOOLS, environment  # noqa: E402
 from tools.servers import wait_until  # noqa: E402
 
 CONTENDERS, LOCKS = 12, ("l0", "l1", "l2", "l3")
 SCALE = 4 if gvisor.INSIDE else 1  # there, twelve contenders can delay a reply by more than 100 ms
 TTL_MS, KILL_MS, IO_MS = 1200 * SCALE, 150 * SCALE, 100 * SCALE
-SLACK_MS = 50  # the slack follows from the ttl (rules.md: dead before the end)
 OPTIONS = ["-t", f"{TTL_MS}ms", "-k", f"{KILL_MS}ms"]
 RECALL_MS = 400 * SCALE  # the I/O timeout in the scene "cache": a newcomer waits that long for a forgotten holder
 RENEW_MS = TTL_MS / 3
@@ -517,9 +517,9 @@ class Scene:
 
 
 def excused(metronome, seconds, later):
-    """Whether the machine was so late just then that the KILL, due SLACK before the lease's end, could be, too."""
+    """Whether a stall within the last two leases explains an overlap that is SECONDS too long."""
     late = metronome.worst(later.first - 2 * TTL_MS / 1e3, later.first + seconds)
-    return late >= SLACK_MS / 1e3 + seconds
+    return is_due_to_stall(seconds * 1e3, late * 1e3)
 
 
 def judge_overlaps(scene, amnesia, metronome, tap):
@@ -653,8 +653,6 @@ def main():
     print(f"## seed {options.seed}, {options.seconds:.0f} s: --backend {options.backend} --seed {options.seed} "
           f"--seconds {options.seconds:.0f} draws the same again")
     tap, metronome = Tap(limit=12, hint=f"TEST_SEED={options.seed}"), Metronome()
-    for sentence, good in checker.self_test():
-        tap.check(good, sentence)
     scenes = [s for s in SCENES if not options.only or s.name in options.only]
     if not BACKENDS[options.backend].restores:
         scenes = [s for s in scenes if s.name != "cache"]

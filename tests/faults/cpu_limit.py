@@ -29,12 +29,12 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
-from interruptions import FORMS, Failure, await_true, workplace  # noqa: E402
+from interruptions import FORMS, Contest, Failure, await_true, workplace  # noqa: E402
 from runner import pace  # noqa: E402
 from runner.tap import MISSING_PRIVILEGE, Tap  # noqa: E402
 from tools.children import send  # noqa: E402
 from tools.metronome import boottime  # noqa: E402
-from tools.program import NETFLOCK, TOOLS  # noqa: E402
+from tools.program import TOOLS  # noqa: E402
 from tools.servers import Servers  # noqa: E402
 
 KILL_AFTER = 5  # the default; all times are in seconds
@@ -102,24 +102,14 @@ class Group:
         self.path.rmdir()
 
 
-class Job:
-    """A job in GROUP, and the next one, which waits for its lock.  The job reaches the server through a link."""
+class Job(Contest):
+    """The job runs in GROUP, and reaches the server through a link."""
 
     def __init__(self, cell, group, server, directory):
+        super().__init__(server, directory.parent.parent, directory)
         self.form, self.stop, self.load = cell.split("/")
-        self.group, self.server, self.directory = group, server, directory
-        self.lock, self.link = str(directory / "lock"), Path(server.directory, "link")
-        self.first = self.next = self.stopped = None
-        self.env = {"PATH": f"{directory.parent.parent / 'bin'}:{TOOLS}:{os.environ['PATH']}", "LOCK": self.lock,
-                    "NETFLOCK_URL": f"unix://{server.address}", "NETFLOCK_CONFIG": "/dev/null",
-                    "NETFLOCK_JOB": os.environ.get("NETFLOCK_JOB", "")}
-
-    def read(self, name):
-        path = self.directory / name
-        return path.read_text(errors="replace") if path.exists() else ""
-
-    def times(self, name):
-        return [int(word) / 1e9 for word in self.read(name).split()]
+        self.group, self.link = group, Path(server.directory, "link")
+        self.first = self.stopped = None
 
     def start(self):
         children, line = LOADS[self.load].children, FORMS[self.form]
@@ -138,21 +128,12 @@ class Job:
         self.first = self.group.start(f"{line} 2>said", cwd=self.directory,
                                       env={**self.env, "NETFLOCK_URL": f"unix://{self.link}"})
 
-    def queue_next(self):
-        await_true("the job did not start", lambda: self.read("progress"))
-        self.next = subprocess.Popen([NETFLOCK, "-q", self.lock, "-c", "boottime >next"],
-                                     cwd=self.directory, env=self.env)
-        await_true("the next job did not queue", lambda: self.server.probe("ZCARD", f"netflock:{{{self.lock}}}:queue"))
-
     def cut_off(self):
         """The next job connects again, and keeps its position."""
         if self.link.exists():
             self.link.unlink()
             for kind in "normal", "pubsub":
                 self.server.probe("CLIENT", "KILL", "TYPE", kind)
-
-    def reset(self, *options):
-        subprocess.run([NETFLOCK, "reset", "-q", *options, self.lock], env=self.env, check=True)
 
     def service(self):
         """A set with the pid of the service, which is empty unless that is alive."""
@@ -173,9 +154,10 @@ class Job:
         is_timed = self.stop != "outage"
         has_status = stop.status and self.form in ("command", "link")
         spares = self.read("service.pid") and (self.stop in INTERRUPTIONS or self.form != "command")
+        overlap = self.overlap()
         checks = {
             "the job ended before its stop": worked < self.stopped,
-            f"the job worked {-idle:.2f} s into the next one": idle < 0 and self.stop != "reset-now",
+            overlap: overlap and self.stop != "reset-now",  # docs/guarantees.md allows that one
             f"KILL came {late:.1f} s late": is_timed and late > stretch(LATE),
             f"the lock was idle for {idle:.1f} s": is_timed and idle > stretch(IDLE),
             f"TERM came {terms} times": terms > stop.terms,
@@ -201,7 +183,7 @@ def start_run(cell, root, stack):
     for job in jobs:
         stack.enter_context(contextlib.closing(job)).start()
     for job in jobs:
-        job.queue_next()
+        job.queue_next("-q")
     return jobs
 
 

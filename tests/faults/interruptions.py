@@ -24,6 +24,7 @@ import concurrent.futures
 import contextlib
 import fnmatch
 import itertools
+import math
 import multiprocessing
 import os
 import random
@@ -42,6 +43,7 @@ sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
 from runner import pace, processes  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 from tools.children import send  # noqa: E402
+from tools.overlap import Section, overlaps  # noqa: E402
 from tools.program import NETFLOCK, TOOLS  # noqa: E402
 from tools.servers import Servers  # noqa: E402
 
@@ -147,22 +149,48 @@ def await_true(what, condition, seconds=45):
         time.sleep(0.02)
 
 
-class Cell:
-    """One run.  The calling process is a subreaper and runs nothing else, so its descendants are the cell's."""
+class Contest:
+    """A job in DIRECTORY, and the next one, which waits for its lock.  ROOT is a workplace()."""
 
-    server = options = None
-
-    def __init__(self, name, directory):
-        self.form, self.stop, self.workload = name.split("/")
-        self.directory, self.lock = directory, str(directory / "lock")
-        self.job = self.next = self.terminal = None
-        self.env = {"PATH": f"{directory.parent / 'bin'}:{TOOLS}:{os.environ['PATH']}", "LOCK": self.lock,
-                    "NETFLOCK_URL": f"unix://{self.server.address}", "NETFLOCK_CONFIG": "/dev/null", "HISTFILE": "",
+    def __init__(self, server, root, directory):
+        self.server, self.directory, self.lock = server, directory, str(directory / "lock")
+        self.next = None
+        self.env = {"PATH": f"{root / 'bin'}:{TOOLS}:{os.environ['PATH']}", "LOCK": self.lock,
+                    "NETFLOCK_URL": f"unix://{server.address}", "NETFLOCK_CONFIG": "/dev/null", "HISTFILE": "",
                     "NETFLOCK_JOB": os.environ.get("NETFLOCK_JOB", ""), "TERM": "dumb"}
 
     def read(self, name):
         path = self.directory / name
         return path.read_text(errors="replace") if path.exists() else ""
+
+    def times(self, name):
+        return [int(word) / 1e9 for word in self.read(name).split()]
+
+    def queue_next(self, *options, then=""):
+        """The next job writes down when it starts, and runs the commands THEN."""
+        await_true("the job did not start", lambda: self.read("progress"))
+        self.next = subprocess.Popen([NETFLOCK, *options, self.lock, "-c", f"boottime >next; {then}"],
+                                     cwd=self.directory, env=self.env)
+        await_true("the next job did not queue", lambda: self.server.probe("ZCARD", f"netflock:{{{self.lock}}}:queue"))
+
+    def overlap(self):
+        """Return a complaint if a worker has worked since the next job started, and otherwise ""."""
+        sections = Section(-math.inf, max(self.times("progress"))), Section(self.times("next")[0], math.inf)
+        return "".join(f"the job worked {each.overrun * 1e3:.1f} ms into the next one" for each in overlaps(sections))
+
+    def reset(self, *options):
+        subprocess.run([NETFLOCK, "reset", "-q", *options, self.lock], env=self.env, check=True)
+
+
+class Cell(Contest):
+    """One run.  The calling process is a subreaper and runs nothing else, so its descendants are the cell's."""
+
+    server = options = None
+
+    def __init__(self, name, directory):
+        super().__init__(self.server, directory.parent, directory)
+        self.form, self.stop, self.workload = name.split("/")
+        self.job = self.terminal = None
 
     def processes(self):
         """{pid: command line} of the first job, with netflock's own processes."""
@@ -173,9 +201,6 @@ class Cell:
         victims = [pid for pid, words in self.processes().items() if text in words]
         send(signal.SIGSTOP, *victims)
         send(signal.SIGKILL, *victims)
-
-    def reset(self):
-        subprocess.run([NETFLOCK, "reset", "-q", self.lock], env=self.env, check=True)
 
     def fail(self):
         """The script exits with 3 beside its step."""
@@ -275,11 +300,7 @@ class Cell:
         await_true("a bystander did not start", lambda: all(map(self.is_alive, self.bystanders())))
         self.await_survey()
         (self.directory / "go").write_text("\n")
-        await_true("the job did not start", lambda: self.read("progress"))
-        # It stays long enough for a worker that still runs to show itself.
-        self.next = subprocess.Popen([NETFLOCK, self.lock, "-c", "boottime >next; sleep 0.15"],
-                                     cwd=self.directory, env=self.env)
-        await_true("the next job did not queue", lambda: self.server.probe("ZCARD", f"netflock:{{{self.lock}}}:queue"))
+        self.queue_next(then="sleep 0.15")  # long enough for a worker that still runs to show itself
         self.await_discovery()
         is_limit = self.step_passes_for_service()
         self.stop_unseen() if is_limit else STOPS[self.stop](self)
@@ -290,12 +311,10 @@ class Cell:
         await_true("the lock did not pass on", lambda: self.next.poll() is not None)
         if self.next.returncode != 0:
             raise Failure(f"the next job ended with {self.next.returncode}")
-        overlap = max(map(int, self.read("progress").split())) - int(self.read("next"))
         if is_limit:
-            started = int(self.read("next"))
-            await_true("the step does not run on", lambda: int(self.read("progress").split()[-1]) > started)
-        elif overlap > 0:
-            raise Failure(f"the old job worked {overlap / 1e6:.1f} ms into the next one")
+            await_true("the step does not run on", self.overlap)
+        elif overlap := self.overlap():
+            raise Failure(overlap)
         self.check_bystanders()
 
     def bystanders(self):

@@ -62,13 +62,13 @@ from typing import NamedTuple
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
-from chaos import SLACK_MS  # noqa: E402
 from backends import BACKENDS  # noqa: E402
 from runner import pace  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 from store import Store  # noqa: E402
 from tools.children import send  # noqa: E402
 from tools.metronome import Metronome, boottime  # noqa: E402
+from tools.overlap import is_due_to_stall  # noqa: E402
 from tools.program import NETFLOCK, TOOLS, environment  # noqa: E402
 
 INJECT, EXCLUSIVE = str(TOOLS / "inject"), str(TOOLS / "exclusive")
@@ -340,7 +340,7 @@ class Run:
         excess = self.late - self.allowed_overlap_ms
         # A command that starts after its lock was freed finds the competitor at work.
         intruded = "overlap" in self.did and not self.allowed_overlap_ms
-        if self.alive or intruded or (excess > 0 and self.stall_ms() < SLACK_MS + excess):
+        if self.alive or intruded or (excess > 0 and not is_due_to_stall(excess, self.stall_ms())):
             yield "survivor", "something of it lives while the next one has the lock"
         if self.status == 0 and not (self.token if self.script else whole):
             yield "silent zero", "no token" if self.script else "the command was killed" if began else "nothing ran"

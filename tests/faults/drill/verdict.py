@@ -5,6 +5,8 @@ import collections
 import dataclasses
 import math
 
+from tools.overlap import Section, overlaps
+
 UNAVAILABLE, BUSY, LOCK_LOST = 69, 75, 76
 OVERLAP, DOUBLE_RUN, KILLED, STALL, OTHER = "overlap", "double run", "killed", "stall", "error"
 LOST = "lost"
@@ -96,14 +98,23 @@ def find_killed(jobs, timeline):
             yield Finding(KILLED, describe(job, timeline))
 
 
+def culprits(job, runs):
+    """Return those of RUNS that had the flock which JOB found taken.
+
+    Threads note the times, and may be late.  If the times show no overlap, the run that comes closest is the culprit.
+    """
+    rivals = [other for other in runs if job.excludes(other)]
+    certain = [other for other in rivals if overlaps(Section(each.started, each.ended) for each in (job, other))]
+    return certain or sorted(rivals, key=lambda other: max(other.started - job.ended, job.started - other.ended))[:1]
+
+
 def find_conflicts(jobs, timeline):
     """Find the overlaps and the double runs among the JOBS of one lock."""
     runs = sorted((job for job in jobs if job.started), key=lambda job: job.started)
     for job in runs:
         if job.overlapped:
-            others = [other for other in runs
-                      if job.excludes(other) and other.started < job.ended and other.ended > job.started]
-            durable = timeline.planned or any(
+            others = culprits(job, runs)
+            durable = timeline.planned or not others or any(
                 other.started < timeline.durable or not may_lose_writes([job, other], timeline) for other in others)
             yield Finding(OVERLAP, "\n".join(describe(each, timeline) for each in [job, *others[:2]]), durable)
     # A run that was killed is not a success, so it may be repeated.

@@ -2,11 +2,13 @@
 """Judge what many netflocks did to each other: pure functions over runs, no clock and no server.
 
 A run is one netflock; its beats (beat.c) say when its command ran.  Instants are seconds of CLOCK_BOOTTIME.  Every check
-returns a list of sentences, one per fault: empty is good.
+returns a list of sentences, one per fault: empty is good.  faults/judges.py tests them.
 """
 
 import collections
 import dataclasses
+
+from tools import overlap as judge
 
 # What netflock may end with, and what must have happened to that run for it (faults.kind, any of them).
 ALWAYS = {0, 69, 75, 76}
@@ -66,11 +68,9 @@ def overlaps(runs):
     """[(seconds, run, run that was granted the lock later)]: how long both ran."""
     found = []
     for line in by_lock(runs).values():
-        for i, second in enumerate(line):
-            for first in line[:i]:
-                if first.last > second.first:
-                    seconds = min(first.last, second.last) - second.first
-                    found.append((seconds, *sorted((first, second), key=lambda r: r.fence)))
+        for first, second in judge.overlaps(judge.Section(run.first, run.last, run) for run in line):
+            seconds = min(first.last, second.last) - second.first
+            found.append((seconds, *sorted((first.holder, second.holder), key=lambda r: r.fence)))
     return sorted(found, key=lambda o: -o[0])
 
 
@@ -282,87 +282,3 @@ def outlived(runs, bound):
                 if run.last - instant > bound:
                     found.append(f"{run.name} ran for {(run.last - instant) * 1e3:.0f} ms after {kind}")
     return found, worst
-
-
-# ----------------------------------------------------------------------------------------------------------- self-test
-
-
-def sample(lock, pid, began, first, last, fence, status=0, ms=0, faults=(), said=""):
-    beats = [(f"t{pid}", fence, first), (f"t{pid}", fence, last)] if first is not None else []
-    return Run(lock, f"{lock}.{pid}", pid, ms, began, last or began + 1, status, said, beats, list(faults))
-
-
-def self_test():
-    """[(sentence, whether it is so)]: each check finds what it is for, and nothing in a good history."""
-    good = [sample("a", 1, 0.0, 0.1, 0.3, 5), sample("a", 2, 0.05, 0.31, 0.5, 6), sample("b", 3, 0.0, 0.1, 0.9, 5),
-            sample("a", 4, 0.2, None, None, 0, 75), sample("b", 5, 0.3, 0.92, 0.95, 6, -9, 0, [(0.94, "kill front")])]
-    # The server forgets at 1.0 that the first one has the lock; the second one runs from then on.
-    pair = [sample("a", 1, 0.0, 0.1, 1.7, 5), sample("a", 2, 0.9, 1.0, 1.3, 6)]
-    long = [sample("a", 1, 0.0, 0.1, 1.9, 5), sample("a", 2, 0.9, 1.0, 2.3, 6)]
-    lost = [pair[0], dataclasses.replace(pair[1], status=76)]
-
-    def amnesia(*forgot, outages=(), stalls=()):
-        return Amnesia({"a": [1.0 - 0.01, *forgot]}, {}, list(outages), 0.4, 0.1, 0.15, 1.2, stalls=list(stalls))
-
-    # The second one was granted the lock when the first one had not begun yet.
-    behind = [sample("a", 1, 0.0, 1.5, 1.7, 1_200_000), sample("a", 2, 0.9, 1.4, 1.6, 1_300_000)]
-
-    def rising(begin, end):
-        return not fences(behind, Amnesia(taken={"a": [(begin, end)]}, epoch=1e-9))
-
-    def too_long(runs, *more, **outages):
-        return [o for o in overlaps(runs) if excess(o, amnesia(*more, **outages)) > 0]
-
-    def unfenced(began, status, *taken):
-        """An overlap without fences, and the removals of its lock.  The run with the first beat began at 0.5."""
-        runs = [sample("a", 1, 0.5, 0.6, 1.7, 0), sample("a", 2, began, 1.0, 1.3, 0, status)]
-        return runs, Amnesia(taken={"a": list(taken)}, restores=False)
-
-    def explained(runs, removals):
-        return follows_removal(overlaps(runs)[0], removals)
-
-    more = {
-        "allows an overlap only after a removal": explained(*unfenced(0.9, 0, (0.8, 0.85)))
-        and not explained(*unfenced(0.9, 0, (0.1, 0.2), (1.1, 1.2))),
-        "allows a success without fences if the other run may have lost the lock before it started":
-        explained(*unfenced(0.0, 76, (0.1, 0.2))) and not silent_successes(*unfenced(0.0, 76, (0.1, 0.2))),
-        "but not if both succeeded": bool(silent_successes(*unfenced(0.0, 0, (0.1, 0.2)))),
-        "nor if the removal came after the first beat": bool(silent_successes(*unfenced(0.0, 76, (0.8, 0.85)))),
-        "counts no second forgetting if locks are not restored":
-        excess(overlaps(long)[0], dataclasses.replace(amnesia(1.3), restores=False)) > 0,
-        "finds an overlap after forgetting that is too long": bool(too_long(long)),
-        "allows one that is not": not too_long(pair),
-        "allows one that lasts longer since the server forgot again": not too_long(long, 1.3),
-        "but not if that came later": bool(too_long(long, 1.7)),
-        "allows one that lasts longer since the server was away": not too_long(long, outages=[(1.2, 1.4)]),
-        "but not if that was before": bool(too_long(long, outages=[(0.5, 0.9)])),
-        "allows one that stalls cover": not too_long(long, stalls=[(1.1, 1.19), (1.3, 1.39), (1.7, 1.79)]),
-        "but not one that is longer than they were": bool(too_long(long, stalls=[(1.5, 1.59)] * 3)),
-        "allows a command to begin late if its lock was taken away meanwhile": rising(1.1, 1.25) and rising(1.1, 1.6),
-        "but not if that was before, or after": not rising(1.0, 1.1) and not rising(1.55, 1.6),
-        "knows when a running job has lost its lock": taken_at(pair[0], pair, amnesia()) == 1.0,
-        "finds a success after forgetting": bool(silent_successes(pair, amnesia())),
-        "finds one if the server forgot again and the later one came back": bool(silent_successes(pair, amnesia(1.1))),
-        "allows one that says that it could not ask": not silent_successes(
-            [dataclasses.replace(pair[0], said="cannot release the lock: no reply"), pair[1]], amnesia()),
-        "allows one if the server forgot again and the later one had ended": not silent_successes(pair, amnesia(1.35)),
-        "also if that one had lost the lock by then": not silent_successes(lost, amnesia(1.35)),
-        "but not if it lost it afterwards": bool(silent_successes(lost, amnesia(1.25))),
-        "allows one if the server was away until it forgot again": not silent_successes(pair, amnesia(1.6, outages=[(1.35, 1.6)])),
-        "but not if there was time to ask it before": bool(silent_successes(pair, amnesia(1.6, outages=[(1.55, 1.6)]))),
-    }
-    checks = {
-        "an overlap": (overlaps, [good[0], sample("a", 9, 0.0, 0.29, 0.6, 7)]),
-        "a success that overlapped": (silent_successes, [good[0], sample("a", 9, 0.0, 0.29, 0.6, 7)]),
-        "a fence that does not rise": (fences, [good[0], sample("a", 9, 0.0, 0.5, 0.6, 5)]),
-        "a token used twice": (tokens, [good[0], sample("a", 1, 0.0, 0.5, 0.6, 6)]),
-        "an overtaking": (lambda r: order(r, 0.05), [sample("a", 1, 0.0, 0.5, 0.6, 7), sample("a", 2, 0.1, 0.2, 0.3, 6)]),
-        "a lock that idles": (lambda r: [g for g in idle(r, 0.6).values() if g[0] > 0.3],
-                              [good[0], sample("a", 9, 0.2, 0.8, 0.9, 7)]),
-        "a success that did not end": (statuses, [sample("a", 1, 0.0, 0.1, 0.3, 5, 0, 500)]),
-        "a status without a reason": (statuses, [sample("a", 1, 0.0, 0.1, 0.3, 5, -9)]),
-        "a command that outlived us": (lambda r: outlived(r, 0.1)[0],
-                                       [sample("a", 1, 0.0, 0.1, 0.9, 5, -9, 0, [(0.2, "kill front")])]),
-    }
-    return [("the checker finds " + name + ", and none in a good history", bool(check(bad)) and not check(good))
-            for name, (check, bad) in checks.items()] + [("the checker: " + name, good) for name, good in more.items()]

@@ -10,6 +10,7 @@ instead of ticks.  Random histories of one exclusive lock run through both;
 after each request the reply, the messages, the lock and the queue must agree.
 """
 
+import collections
 import copy
 import os
 import random
@@ -17,8 +18,8 @@ import subprocess
 import sys
 
 sys.dont_write_bytecode = True
-from harness import (HERE, OPERATIONS, Record, Server, Tail,  # noqa: E402
-                     Tap, key_of, make_temp_dir, scripts)
+from comparison import drain  # noqa: E402
+from harness import HERE, Record, Server, Tail, Tap, key_of, make_temp_dir, wound  # noqa: E402
 
 KEY = key_of('x')
 QUEUE, WAITERS = KEY + ':queue', KEY + ':waiters'
@@ -349,12 +350,8 @@ class Real:
         return [who, int(a['now']), '']
 
     def act(self, op, who, a):
-        c = self.server.connection
-        c.socket.sendall(
-            c.pack(['EVALSHA', self.server.sha[op], 1, KEY,
-                    *self.words(op, who, a)])
-            + c.pack(['GET', KEY]) + c.pack(['ZRANGE', QUEUE, 0, -1]))
-        reply, text, line = c.read(), c.read(), c.read()
+        reply, text, line = self.server.connection.batch([
+            ['EVALSHA', self.server.sha[op], 1, KEY, *self.words(op, who, a)], ['GET', KEY], ['ZRANGE', QUEUE, 0, -1]])
         if not isinstance(reply, list):
             return ('refused', str(reply)), [], (text, line)
         # As much of the reply as the model has.
@@ -368,14 +365,7 @@ class Real:
             r and (r.state, r.fence, r.ends, r.kept, r.id), line)
 
     def heard(self):
-        """What has been published: all that comes before the answer."""
-        self.ear.socket.sendall(self.ear.pack(['PING']))
-        messages = []
-        while True:
-            reply = self.ear.read()
-            if reply == 'PONG' or reply[0] == 'pong':
-                return messages
-            messages.append((reply[1][len(KEY) + 1:], reply[2]))
+        return [(channel[len(KEY) + 1:], text) for channel, text in drain(self.ear)]
 
     def lose(self, *keys):
         self.server.do('DEL', *keys)
@@ -407,7 +397,7 @@ class History:
         random.seed(seed)
         self.real, self.rnd, self.model = real, random.Random(seed), Model()
         self.clients = [Client(i) for i in range(CLIENTS)]
-        self.late, self.old, self.log, self.counts = [], None, [], {}
+        self.late, self.old, self.log, self.counts = [], None, [], collections.Counter()
         real.clear(seed)
 
     def listen(self, c, on):
@@ -426,15 +416,12 @@ class History:
         self.log.append((self.real.server.us // 1000 % 10 ** 7, op, who, a,
                          word))
         restored = word[-2:] == (-1, 1)
-        self.count('%s %s' % (op, 'restored' if restored else word[0]))
+        self.counts['%s %s' % (op, 'restored' if restored else word[0])] += 1
         if ours != theirs:
             raise AssertionError('the model: %s\nthe script: %s\n%s' % (
                 ours, theirs, '\n'.join(map(str, self.log))))
         if who == c.id:
             self.learn(op, c, word)
-
-    def count(self, key):
-        self.counts[key] = self.counts.get(key, 0) + 1
 
     def learn(self, op, c, word):
         if op == 'release':
@@ -529,16 +516,6 @@ WOUNDS = (
 )
 
 
-def wound(directory, old, new):
-    """Write hurt scripts for $NETFLOCK_LUA; False if the place is gone."""
-    found = False
-    for op, source in scripts().items():
-        found = found or old in source
-        with open(os.path.join(directory, op + '.lua'), 'w') as f:
-            f.write(source.replace(old, new))
-    return found
-
-
 def try_wounds(tap):
     directory = make_temp_dir()
     for name, old, new in WOUNDS:
@@ -556,7 +533,7 @@ def main():
     words = [w for w in sys.argv[1:] if w != '--fail-fast']
     count = int(words[0]) if words else 2500
     first = int(words[1]) if len(words) > 1 else 1
-    real, tap, counts, found = Real(), Tap(timed=True), {}, None
+    real, tap, counts, found = Real(), Tap(timed=True), collections.Counter(), None
     done = 0
     for seed in range(first, first + count):
         history = History(real, seed)
@@ -566,12 +543,11 @@ def main():
             found = 'seed %d\n%s' % (seed, e)
             break
         done += 1
-        for key, n in history.counts.items():
-            counts[key] = counts.get(key, 0) + n
+        counts += history.counts
     tap.check(not found, 'the scripts decide as the model in %d random histories'
               ', %d requests' % (done, sum(counts.values())), found or '')
     if not found:
-        rare = [key for key in WANTED if counts.get(key, 0) < count / 25]
+        rare = [key for key in WANTED if counts[key] < count / 25]
         tap.check(not rare, 'and everything was decided often enough',
                   '%s: %s' % (rare, counts) if rare else '')
         if not words:

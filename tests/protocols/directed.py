@@ -17,9 +17,7 @@ import sys
 import traceback
 
 sys.dont_write_bytecode = True
-from harness import TESTS, Server, Tap, World  # noqa: E402
-
-HERE = os.path.dirname(os.path.abspath(__file__))
+from harness import HERE, TESTS, Server, Tap, World  # noqa: E402
 
 
 def run(server, tap, sentence, function):

@@ -47,6 +47,14 @@ def scripts():
     return result
 
 
+def wound(directory, old, new):
+    """Write all scripts for $NETFLOCK_LUA, with OLD replaced.  Return whether any has it."""
+    for op, source in scripts().items():
+        with open(os.path.join(directory, op + '.lua'), 'w') as f:
+            f.write(source.replace(old, new))
+    return any(source.replace(old, new) != source for source in scripts().values())
+
+
 def on_signal(number, _frame):
     sys.exit(128 + number)
 

@@ -9,7 +9,7 @@ import collections
 import re
 
 from harness import Connection, key_of
-from simulated import ANY, GRACE, HOLD, IO, ONCE, RENEW, TTL
+from simulated import ANY, GRACE, IO, ONCE, RENEW, TTL
 
 SILENCE = 5000
 # How long the lock may be nobody's if all do what they should.
@@ -79,7 +79,6 @@ class Observer:
         self.homes = collections.Counter()
         self.troubles = collections.deque(maxlen=200)
         self.free_since = {}
-        self.back_since = {}
         # Whose host has gone: nobody can know that his lease is of no use.
         self.gone = {}
 

@@ -16,7 +16,7 @@ import subprocess
 import sys
 
 sys.dont_write_bytecode = True
-from harness import HERE, OPERATIONS, Tap, make_temp_dir, scripts  # noqa: E402
+from harness import HERE, Tap, make_temp_dir, wound  # noqa: E402
 
 RESHARDING = 'resharding.py'
 # Name, what to replace by what, and the test that catches it: part of a sentence of directed.py, or RESHARDING.
@@ -467,17 +467,6 @@ VARIANTS = [
      'score',
      RESHARDING),
 ]
-
-
-def wound(directory, old, new):
-    """Write all scripts with OLD replaced; how many were changed."""
-    changed = 0
-    for op, source in scripts().items():
-        hurt = source.replace(old, new)
-        changed += hurt != source
-        with open(os.path.join(directory, op + '.lua'), 'w') as f:
-            f.write(hurt)
-    return changed
 
 
 def passes(directory, program, *words):

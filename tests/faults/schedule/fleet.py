@@ -17,7 +17,6 @@ import json
 import os
 import random
 import re
-import subprocess
 import sys
 import time
 import traceback
@@ -25,7 +24,7 @@ import traceback
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 import cron  # noqa: E402
-from hosts import CRONTAB, FILES, NETFLOCK, CronPass, Host, Loop, Simulation, wait_for  # noqa: E402
+from hosts import CRONTAB, FILES, CronPass, Host, Loop, Simulation, wait_for  # noqa: E402
 from model import MINUTE, Entry, utc  # noqa: E402
 from runner.pace import factor  # noqa: E402
 from runner.tap import Tap  # noqa: E402
@@ -79,10 +78,6 @@ class Fleet(Simulation):
     def verify(self, condition, fault):
         if not condition:
             self.found.append(fault)
-
-    def status(self, *options):
-        return subprocess.run([NETFLOCK, "status", "--config", os.devnull, *options], env=self.settings, text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
     def watched(self):
         return [job for job in json.loads(self.status("--all", "--json").stdout) if job.get("schedule")]

@@ -361,6 +361,11 @@ class Simulation(contextlib.ExitStack):
         self.settings["NETFLOCK_URL"] = url(server)
         return server
 
+    def status(self, *options):
+        """Return the CompletedProcess.  Its output includes the errors."""
+        return subprocess.run([NETFLOCK, "status", "--config", os.devnull, *options], env=self.settings, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
     def add(self, kind, host):
         machine = kind(host, self)
         self.callback(machine.kill)

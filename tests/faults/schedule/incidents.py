@@ -6,7 +6,6 @@
 usage: incidents.py [--verbose] [PART OF A NAME]     (as root, or through tests/run)
 """
 
-import dataclasses
 import os
 import sys
 
@@ -15,7 +14,7 @@ sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../../lib")))
 from cron import Day  # noqa: E402
 from hosts import NETFLOCK  # noqa: E402
 from model import MINUTE  # noqa: E402
-from month import BY_HAND_SECOND, Month  # noqa: E402
+from month import BY_HAND_SECOND, Staged  # noqa: E402
 from oracle import PILE_MAX  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
@@ -23,22 +22,10 @@ FORMS = {"a": "cron", "b": "--loop"}
 at = Day("2025-01-15")
 
 
-class Incident(Month):
-    """The host ACTIVE begins with the crontab.  A subclass has a title."""
+class Incident(Staged):
+    """A subclass has a title."""
 
     jobs = {"tick": "0-8 12 * * *", "orders": "0-8 12 * * *"}
-    skews, as_cron = ((0, 0, 0),), True
-
-    def __init__(self, active):
-        self.active = active
-        super().__init__("UTC", at("11:00"), at("15:00"), seed=0)
-        for name, machine in self.hosts.items():
-            machine.host = dataclasses.replace(machine.host, as_cron=self.as_cron)
-            if name != active:
-                machine.kill()  # until the window begins
-
-    def act_by_hand(self):
-        pass
 
 
 class ShortOutages(Incident):
@@ -110,7 +97,7 @@ def main(words):
     tap, part = Tap(timed=True, limit=20), " ".join(word for word in words if word != "--verbose")
     for kind in (kind for kind in Incident.__subclasses__() if part in kind.title):
         for active, form in FORMS.items():
-            with kind(active) as incident:
+            with kind(active, at("11:00"), at("15:00")) as incident:
                 faults = incident.play()
             tap.check(not faults, f"{kind.title}, with {form} on the active host", faults)
     return tap.finish()

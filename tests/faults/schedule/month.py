@@ -488,26 +488,32 @@ class Control(Month):
             machine.write("etc/remind", "")
 
 
-class Takeover(Month):
-    """Two plain lines hang, and one of them calls flock.  Their host then makes no more passes, but they go on."""
+class Staged(Month):
+    """A subclass plans its own incident, and no operator acts.  The host ACTIVE begins with the crontab."""
 
-    jobs, skews = {"import": "0-13 12 * * *", "tick": "0-13 12 * * *"}, ((0, 0, 0),)
+    skews, as_cron = ((0, 0, 0),), True
 
-    def __init__(self, active):
-        super().__init__("UTC", FIRST_DAY + 11 * HOUR, FIRST_DAY + 13 * HOUR, seed=0)
+    def __init__(self, active, begin, end):
+        super().__init__("UTC", begin, end, seed=0)
         self.active = active
         for name, machine in self.hosts.items():
-            machine.host = dataclasses.replace(machine.host, as_cron=True)
+            machine.host = dataclasses.replace(machine.host, as_cron=self.as_cron)
             if name != active:
                 machine.kill()  # until the window begins
+
+    def act_by_hand(self):
+        pass
+
+
+class Takeover(Staged):
+    """Two plain lines hang, and one of them calls flock.  Their host then makes no more passes, but they go on."""
+
+    jobs = {"import": "0-13 12 * * *", "tick": "0-13 12 * * *"}
 
     def crontab(self, release):
         """If flock finds its file locked, the line still reports its start."""
         return (f"{self.jobs['import']} flock -n /run/import.lock sh /etc/import || sh /etc/start import\n"
                 f"{self.jobs['tick']} sh /etc/tick\n")
-
-    def act_by_hand(self):
-        pass
 
     def stop_passes(self):
         self.hosts[self.active].clock = math.inf
@@ -579,7 +585,7 @@ def check_waits(tap, *_):
 
 def check_flock(tap, *_):
     for active, form in ("a", "cron"), ("b", "--loop"):
-        with Takeover(active) as takeover:
+        with Takeover(active, FIRST_DAY + 11 * HOUR, FIRST_DAY + 13 * HOUR) as takeover:
             faults = takeover.play()
         tap.check(not faults, f"after a takeover from {form}, only a line with flock awaits its earlier run", faults)
 

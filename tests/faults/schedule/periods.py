@@ -4,7 +4,6 @@
 import collections
 import dataclasses
 import json
-import os
 import random
 import subprocess
 
@@ -42,10 +41,6 @@ class OneJob(Simulation):
         self.start_server()
         for name, kind, program in zip("abc", kinds, programs):
             self.add(kind, Host(name, as_cron=True, program=program))
-
-    def status(self, *options):
-        return subprocess.run([NETFLOCK, "status", "--config", os.devnull, *options], env=self.settings, text=True,
-                              capture_output=True)
 
     def call(self, machines, now, *options):
         self.servers.advance(now)

@@ -12,6 +12,10 @@
 #define ANY "\001"   /* any bytes within a line */
 #define LINES "\002" /* any bytes */
 
+#define RED(text) "\033[31m" text "\033[0m"
+#define GREEN(text) "\033[32m" text "\033[0m"
+#define YELLOW(text) "\033[33m" text "\033[0m"
+
 #define CALL_LOCKS 6
 
 /* The history of a lock. */
@@ -49,7 +53,8 @@ enum call_output {
 
 struct call {
 	const char *name;
-	const char *words; /* the arguments, separated by blanks */
+	const char *words;    /* the arguments, separated by blanks */
+	const char *variable; /* NAME=VALUE, for the environment */
 	enum call_output to;
 	unsigned short rows, columns; /* of the terminal; default: 50 by 200 */
 	bool has_no_size;	      /* the terminal reports 0 by 0 */
@@ -64,15 +69,10 @@ struct call {
 
 	int status;	      /* negative: the signal that ends it */
 	const char *out;      /* default: nothing */
+	const char *cells;    /* "out" has only these columns: see cells.h */
 	const char *table;    /* as "out", but a blank matches several */
 	const char *err;      /* default: nothing */
 	const char *requests; /* the log of the server; default: any */
-};
-
-/* The table that a call prints on a terminal of that width. */
-struct call_layout {
-	unsigned short columns; /* 0 ends an array */
-	const char *table;
 };
 
 #endif

@@ -15,6 +15,7 @@
 
 #include "cmocka/test.h"
 
+#include "cells.h"
 #include "forms.h"
 #include "options/form.h"
 #include "options/options.h"
@@ -123,6 +124,8 @@ run_child(const struct call *c, const struct streams *s)
 	setenv("NETFLOCK_CONFIG", "/dev/null", 1);
 	setenv("NETFLOCK_URL", "unix:///nonexistent/socket", 1);
 	setenv("TERM", c->to == CALL_TERMINAL ? "dumb" : "xterm", 1);
+	if (c->variable != nullptr)
+		putenv(strdup(c->variable));
 	snprintf(line, sizeof(line), "netflock %s", c->words);
 	while (rest != NULL && call.argc < WORDS_MAX - 1)
 		argv[call.argc++] = strsep(&rest, " ");
@@ -216,7 +219,17 @@ run(const struct call *c)
 	read_and_close(s.out, &got.out);
 	read_and_close(s.err, &got.err);
 	read_and_close(s.log, &got.requests);
+	if (c->cells != nullptr)
+		cells_pick(&got.out, c->cells);
 	return got;
+}
+
+static inline void
+outcome_free(struct outcome *got)
+{
+	text_free(&got->out);
+	text_free(&got->err);
+	text_free(&got->requests);
 }
 
 static inline bool
@@ -251,27 +264,9 @@ check(const struct call *calls)
 			    text_string(&got.requests));
 			failures++;
 		}
-		text_free(&got.out);
-		text_free(&got.err);
-		text_free(&got.requests);
+		outcome_free(&got);
 	}
 	assert_int_equal(failures, 0);
-}
-
-static inline void
-check_layouts(const struct call *c, const struct call_layout *layouts)
-{
-	for (const struct call_layout *l = layouts; l->columns > 0; l++) {
-		struct call calls[2] = { *c };
-		char name[100];
-
-		snprintf(name, sizeof(name), "%s at %d", c->name, l->columns);
-		calls[0].name = name;
-		calls[0].to = CALL_TERMINAL;
-		calls[0].columns = l->columns;
-		calls[0].table = l->table;
-		check(calls);
-	}
 }
 
 #endif

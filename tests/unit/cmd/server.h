@@ -253,6 +253,7 @@ server_copy_roster(struct roster *copy, const struct roster *r, bool has_names)
 	if (has_names) {
 		server_copy_lines(&copy->names, &r->names);
 		server_copy_lines(&copy->draining, &r->draining);
+		text_put(&copy->sources[0], text_string(&r->sources[0]));
 	}
 }
 

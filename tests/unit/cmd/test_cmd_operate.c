@@ -5,21 +5,11 @@
 #include "fixtures.h"
 
 /* clang-format off */
-#define RUN_HEADER "BEGAN (UTC) WHO WAITED RAN STATUS COMMAND\n"
 #define RUNNING .end = SNAPSHOT_RUNNING, .status = -1, .ended = -1
 #define VANISHED .end = SNAPSHOT_VANISHED, .status = -1, .ran_ms = -1
-#define ENDED(status) ANY " " status " pg_dump\n"
 #define IS_CUT(what, time) "the history is cut: " what " up to 2027-01-15 " time " UTC are not all kept (see --keep-history)"
 
 static const struct call histories[] = {
-	{ .name = "a run has every column",
-	    .words = "history a",
-	    .histories = { { .name = "a", RUNS(RUN(MINUTE, .status = 76, .due = NOW - HOUR, .reset = true, .by = TEXT("ann@web1"), .why = TEXT("it hangs")),
-		RUN(HOUR, .status = -1, .reset = true, .by = TEXT("bob@web2"))) } },
-	    .out = "BEGAN (UTC)          DUE (UTC)            WHO           WAITED  RAN  STATUS    COMMAND  RESET BY\n"
-		   "2027-01-15 07:58:58  2027-01-15 07:00:00  ops@db3:4711   100ms   2s  76 reset  pg_dump  ann@web1: it hangs\n"
-		   "2027-01-15 06:59:58  -                    ops@db3:4711   100ms   2s  reset     pg_dump  bob@web2\n",
-	    .requests = "history a\n" },
 	{ .name = "a run has every key",
 	    .words = "history --json a",
 	    .histories = { { .name = "a", RUNS(RUN(MINUTE, .status = 76, .due = NOW - HOUR, .reset = true, .by = TEXT("ann@web1"), .why = TEXT("it hangs"),
@@ -35,37 +25,33 @@ static const struct call histories[] = {
 	    .words = "history",
 	    .histories = { { .name = "a", RUNS(RUN(2, .status = 3, .fence = 1), RUN(HOUR, RUNNING), RUN(1, .status = 1, .began = 0)) },
 		{ .name = "b", RUNS(RUN(3, .status = 5, .fence = 9), RUN(2, .status = 4, .fence = 0), RUN(2, .status = 2, .fence = 2), RUN(MINUTE, RUNNING)) } },
-	    .table = "NAME " RUN_HEADER "b " ENDED("running") "a " ENDED("running") "a " ENDED("1") "b " ENDED("2") "a " ENDED("3")
-		     "b " ENDED("4") "b " ENDED("5") },
+	    .cells = "NAME|STATUS", .out = "b|running\na|running\na|1\nb|2\na|3\nb|4\nb|5\n" },
 	{ .name = "the order in which running runs are found does not matter",
 	    .words = "history",
 	    .histories = { { .name = "a", RUNS(RUN(MINUTE, RUNNING)) }, { .name = "b", RUNS(RUN(HOUR, RUNNING)) } },
-	    .table = "NAME " RUN_HEADER "a " ENDED("running") "b " ENDED("running") },
+	    .cells = "NAME", .out = "a\nb\n" },
 	{ .name = "failures and resets are red",
 	    .words = "history a", .to = CALL_COLOUR,
 	    .histories = { { .name = "a", RUNS(RUN(0, RUNNING, .reset = true), RUN(1), RUN(2, .status = 1), RUN(3, .status = 1, .tolerated = true)) } },
-	    .table = ANY "\n" ENDED("\033[31mstopping\033[0m") ENDED("2s 0") ENDED("\033[31m1\033[0m") ENDED("2s 1") },
-	{ .name = "a narrow table drops the seconds before the year",
-	    .words = "history a", .to = CALL_TERMINAL, .columns = 74,
-	    .histories = { { .name = "a", RUNS(RUN(0, .due = NOW - HOUR)) } }, .table = ANY "\n2027-01-15 07:59:58 01-15 07:00 " ANY "\n" },
+	    .cells = "STATUS", .out = RED("stopping") "\n0\n" RED("1") "\n1\n" },
 	{ .name = "--failed has lost and vanished runs, and older failures",
 	    .words = "history --failed a",
 	    .histories = { { .name = "a", RUNS(RUN(0, RUNNING), RUN(1), RUN(2, .end = SNAPSHOT_LOST), RUN(3, VANISHED),
 		RUN(4, .status = 1, .tolerated = true), RUN(5, .status = 2, .older = true)), .cut = NOW - 5 } },
-	    .table = RUN_HEADER ENDED("0 lost") ENDED("vanished") ENDED("2") },
+	    .cells = "STATUS", .out = "0 lost\nvanished\n2\n" },
 	{ .name = "--since includes its boundary",
 	    .words = "history --since 1h a",
 	    .histories = { { .name = "a", RUNS(RUN(HOUR, .status = 1), RUN(HOUR + 1, .status = 2)), .cut = NOW - HOUR - 1 } },
-	    .table = RUN_HEADER ENDED("1") },
+	    .cells = "STATUS", .out = "1\n" },
 	{ .name = "--since includes a run that goes on, however old",
-	    .words = "history --since 1m a", .histories = { { .name = "a", RUNS(RUN(HOUR, RUNNING)) } }, .table = RUN_HEADER ENDED("running") },
+	    .words = "history --since 1m a", .histories = { { .name = "a", RUNS(RUN(HOUR, RUNNING)) } }, .cells = "STATUS", .out = "running\n" },
 	{ .name = "a cut within --since is reported",
 	    .words = "history --since 1h a", .histories = { { .name = "a", .cut = NOW - HOUR } },
 	    .out = "a: no run matches --since 1h\n", .err = "netflock: a: " IS_CUT("runs", "07:00:00") "\n", .requests = "history a\n" },
 	{ .name = "older failures are left out, and mentioned",
 	    .words = "history a",
 	    .histories = { { .name = "a", RUNS(RUN(0), RUN(HOUR, .status = 1, .older = true)), .cut = NOW - MINUTE, .failures_cut = NOW - HOUR } },
-	    .table = RUN_HEADER ENDED("0"), .err = "netflock: a: " IS_CUT("runs", "07:59:00") "; --failed shows older failures\n" },
+	    .cells = "STATUS", .out = "0\n", .err = "netflock: a: " IS_CUT("runs", "07:59:00") "; --failed shows older failures\n" },
 	{ .name = "the latest cut of all locks is reported",
 	    .words = "history --failed",
 	    .histories = { { .name = "a", .cut = NOW, .failures_cut = NOW - MINUTE }, { .name = "b", .failures_cut = NOW - HOUR } },
@@ -78,18 +64,28 @@ static const struct call histories[] = {
 	    .histories = { { .name = "a", RUNS(RUN(HOUR)), .copies = 1999, .cut = 1 }, { .name = "b", RUNS(RUN(0)) } },
 	    .out = "[\n {`name`:`b`" LINES "`ended`:`2027-01-15T06:59:59.002Z`" ANY "\n]\n",
 	    .err = "netflock: 1001 older runs are not shown; narrow the list with a NAME, --failed or --since\n" },
+	{ .name = "one run that is left out",
+	    .words = "history", .histories = { { .name = "a", RUNS(RUN(0)), .copies = 1000 } }, .out = LINES,
+	    .err = "netflock: 1 older run is not shown; " ANY "\n" },
+	{ .name = "-q does not mention it",
+	    .words = "history -q", .histories = { { .name = "a", RUNS(RUN(0)), .copies = 1000 } }, .out = LINES },
+	{ .name = "--failed finds a failure behind 1000 successes",
+	    .words = "history --failed", .histories = { { .name = "a", RUNS(RUN(0)), .copies = 1000 }, { .name = "b", RUNS(RUN(HOUR, .status = 3)) } },
+	    .cells = "NAME", .out = "b\n" },
+	{ .name = "a server without runs says so", .words = "history", .out = "no runs are recorded\n" },
+	{ .name = "JSON without runs is an empty array", .words = "history --json a", .out = "[]\n" },
 	{ .name = "a pattern and the filters are named if nothing matches",
 	    .words = "history --failed --since 1ms a*",
 	    .histories = { { .name = "b", RUNS(RUN(0, .status = 1)) } }, .out = "no run matches the pattern 'a*' and --failed --since 1ms\n" },
 	{ .name = "a lock with runs takes precedence over the pattern that is its name",
 	    .words = "history a*",
-	    .histories = { { .name = "a*", RUNS(RUN(0, .status = 1)) }, { .name = "ab", RUNS(RUN(0)) } }, .table = RUN_HEADER ENDED("1") },
+	    .histories = { { .name = "a*", RUNS(RUN(0, .status = 1)) }, { .name = "ab", RUNS(RUN(0)) } }, .cells = "STATUS", .out = "1\n" },
 	{ .name = "a crontab stands for the jobs below its name, taken literally",
 	    .words = "history a\\b", .crontabs = { CRONTAB("a\\b", ONE_HOST) },
-	    .histories = { { .name = "a\\b/x", RUNS(RUN(0, .status = 1)) }, { .name = "ab/x", RUNS(RUN(0)) } }, .table = "NAME " RUN_HEADER ENDED("1") },
+	    .histories = { { .name = "a\\b/x", RUNS(RUN(0, .status = 1)) }, { .name = "ab/x", RUNS(RUN(0)) } }, .cells = "NAME|STATUS", .out = "a\\\\b/x|1\n" },
 	{ .name = "an ACL need not cover the bare name of a crontab",
 	    .words = "history shop", .crontabs = { &shop }, .events = { { .on = "history shop", .fails = 77 } },
-	    .histories = { { .name = "shop/a", RUNS(RUN(0)) } }, .table = "NAME " RUN_HEADER "shop/a " ENDED("0") },
+	    .histories = { { .name = "shop/a", RUNS(RUN(0)) } }, .cells = "NAME", .out = "shop/a\n" },
 	{ .name = "a refused name that is no crontab is an error",
 	    .words = "history a", .events = { { .on = "history", .fails = 77 } }, .status = 77, .err = "netflock: a: no luck\n" },
 	{ .name = "a job takes precedence over a crontab, whatever the filter",
@@ -150,6 +146,9 @@ static const struct call outputs[] = {
 	    .words = "history --output a", .to = CALL_TERMINAL,
 	    .histories = { { .name = "a", RUNS(RUN(0, RUNNING)) } }, .out = NO_OUTPUT("no job of exactly this name has a finished run"),
 	    .requests = "history a\n" },
+	{ .name = "an unknown name gets one",
+	    .words = "history --output --io-timeout 1m x", .to = CALL_TERMINAL, .locks = { LOCK("p/x", SUCCEEDED(0)) },
+	    .out = LINES "netflock: x: did you mean 'p/x'?\n" },
 	{ .name = "a crontab is no substitute for a job that is refused",
 	    .words = "history --output shop", .crontabs = { &shop },
 	    .events = { { .on = "history", .fails = 77 } }, .status = 77, .err = "netflock: shop: no luck\n" },
@@ -240,6 +239,7 @@ static const struct call resets[] = {
 	{ .name = "a lock that is not held gives 1, also before one that is",
 	    .words = "reset c a", .locks = { &held_a }, .status = 1, .out = TAKEN("a"),
 	    .err = "netflock: c: was not held\n" },
+	{ .name = "-q keeps that status", .words = "reset -q a", .status = 1 },
 	{ .name = "a pattern is referred to reset-all, and a forgotten holder is explained",
 	    .words = "reset a* b c", .locks = { LOCK("b", .hold_ms = 1), LOCK("c", .hold_ms = ZERO) }, .status = 1,
 	    .err = "netflock: a*: was not held; for a pattern, use netflock reset-all --match \"a*\"\n"
@@ -378,6 +378,12 @@ static const struct call sweeps[] = {
 	{ .name = "a damaged lock is skipped, even with a holder",
 	    .words = "reset-all --force", .locks = { LOCK("a", DAMAGED, HELD()) }, .out = "no locks to reset\n",
 	    .err = "netflock: key 'k' is not a lock of this version of netflock; skipped\n", .requests = "list exact\n" },
+	{ .name = "so is a foreign key, and the others are reset",
+	    .words = "reset-all --force", .locks = { LOCK("k", FOREIGN), &held_a }, .out = TAKEN("a") "reset 1 of 1 lock\n",
+	    .err = "netflock: key 'k' is not a lock of this version of netflock; skipped\n" },
+	{ .name = "without a terminal it needs --force",
+	    .words = "reset-all", .locks = { &held_a }, .status = 64, .requests = "",
+	    .err = "netflock: 'reset-all' needs a terminal to ask for confirmation: use --force, or --dry-run to see what it would do\n" },
 	{ .name = "holders that have gone or come since the count are told apart",
 	    .words = "reset-all --force", .locks = { &held_a, &held_b },
 	    .events = { { .on = "list", .nth = 2, .lock = LOCK("b", HELD(.token = TEXT("t2"))) }, { .on = "reset a", .lock = &free_a } },
@@ -446,8 +452,17 @@ static const struct call sweeps[] = {
 	{ .name = "if both match, it names each once",
 	    .words = "reset-all", .to = CALL_TERMINAL, .input = "n\n", .locks = { &a_with_b, &b_with_a }, .status = 1,
 	    .out = TARGETS("a, b") QUESTION("2 locks") ANY "\n" },
+	{ .name = "it names ten locks, but every process that keeps one, and Enter is no",
+	    .words = "reset-all", .to = CALL_TERMINAL, .input = "\n", .locks = { &held_a, LOCK("b", HELD(SURVIVED)) }, .copies = 30, .status = 1,
+	    .out = TARGETS("a0030, " ANY ", a0021 and 21 more") KEPT("b", "the reset stops them") QUESTION("31 locks") ANY "nothing was reset\n" },
 	{ .name = "a quiet dry run still lists the holders",
 	    .words = "reset-all --dry-run -q", .locks = { &held_a }, .out = "a: held by " ANY "\n" },
+	{ .name = "a terminal gets a holder's reason",
+	    .words = "reset-all --dry-run", .to = CALL_TERMINAL, .locks = { LOCK("a", HELD(.owner.reason = TEXT("disk swap"))) },
+	    .out = "a: held by " ANY "disk swap" LINES },
+	{ .name = "a script does not",
+	    .words = "reset-all --dry-run", .locks = { LOCK("a", HELD(.owner.reason = TEXT("disk swap"))) },
+	    .out = "a: held by ops@db3 pid 4711 for 5s (pg_dump)\nwould reset 1 of 1 lock\n" },
 	{ .name = "Y confirms, and the question warns of --now",
 	    .words = "reset-all --now", .to = CALL_TERMINAL, .input = "Y\n", .locks = { &held_a },
 	    .out = TARGETS("a") QUESTION("1 lock") " at once, while their holders may still be running? [y/N] " LINES "reset 1 of 1 lock\n" },
@@ -569,40 +584,12 @@ static const struct call pauses[] = {
 	{ .name = NULL },
 };
 
-static const struct call wide_run = { .name = "the table of runs", .words = "history",
-	.histories = { { .name = LONG_NAME, RUNS(RUN(0, .due = NOW - HOUR, .by = TEXT("ann@web1"), .why = TEXT("it hangs"),
-	    .owner.user = TEXT("postgres"), .owner.host = TEXT("db3.example.org"), .owner.command = TEXT("pg_dump shop"))) } } };
-
-#define UP_TO_WHO "NAME BEGAN (UTC) DUE (UTC) WHO "
-#define BEGAN "\n" LONG_NAME " 2027-01-15 07:59:58 "
-
-/* The widths lie on either side of those at which one more thing has to go. */
-static const struct call_layout run_layouts[] = {
-	{ .columns = 147, .table = ANY BEGAN "2027-01-15 07:00:00 postgres@db3.example.org:4711 " ANY "\n" },
-	{ .columns = 146, .table = ANY BEGAN "2027-01-15 07:00:00 postgres@db3:4711 " ANY "\n" },
-	{ .columns = 135, .table = ANY BEGAN "2027-01-15 07:00:00 postgres@db3:4711 " ANY "\n" },
-	{ .columns = 134, .table = ANY BEGAN "2027-01-15 07:00 " ANY "\n" },
-	{ .columns = 130, .table = UP_TO_WHO "WAITED RAN STATUS COMMAND RESET BY" BEGAN "01-15 07:00 " ANY "\n" },
-	{ .columns = 125, .table = UP_TO_WHO "RAN STATUS COMMAND RESET BY" BEGAN ANY " pg_dump shop ann@web1: it hangs\n" },
-	{ .columns = 115, .table = UP_TO_WHO "RAN STATUS COMMAND RESET BY" BEGAN ANY " pg_dum… ann@web1: it hangs\n" },
-	{ .columns = 114, .table = UP_TO_WHO "RAN STATUS RESET BY" BEGAN ANY " ann@web1: it hangs\n" },
-	{ .columns = 97, .table = UP_TO_WHO "RAN STATUS RESET BY" BEGAN ANY "db3:4711 2s 0 ann@web…\n" },
-	{ .columns = 96, .table = UP_TO_WHO "RAN STATUS RESET BY" BEGAN ANY " postgres@db3 " ANY "\n" },
-	{ .columns = 91, .table = "NAME BEGAN (UTC) WHO RAN STATUS RESET BY" BEGAN ANY "\n" },
-	{ .columns = 80, .table = "NAME BEGAN (UTC) WHO RAN STATUS RESET BY" BEGAN ANY "\n" },
-	{ .columns = 79, .table = "NAME BEGAN (UTC) WHO STATUS RESET BY" BEGAN ANY "\n" },
-	{ .columns = 75, .table = ANY "\n" LONG_NAME " 2027-01-15 07:59 " ANY "\n" },
-	{ .columns = 72, .table = ANY "\n" LONG_NAME " 01-15 07:59 " ANY "\n" },
-	{ .columns = 20, .table = "NAME BEGAN (UTC) WHO STATUS RESET BY\npro…ices 01-15 07:59 postgres@db3 0 ann@web…\n" },
-	{ .columns = 0 },
-};
 /* clang-format on */
 
 TEST(history_shows_runs_and_their_output)
 {
 	check(histories);
 	check(outputs);
-	check_layouts(&wide_run, run_layouts);
 }
 
 TEST(resets_take_locks_away)

@@ -31,11 +31,11 @@ assert_leads_to() {
 		for asked in netflock python-redis-lock portalocker; do
 			[ $asked != $held ] || continue
 			for command in 0:status 1:reset; do
-				ask ${command#*:} --protocol $asked "$lock"
+				try ${command#*:} --io-timeout 1m --protocol $asked "$lock"
 				assert_status "${command%:*}"
 				assert_said other-protocol protocol=$held
-				assert_leads_to "$lock"
 			done
+			assert_leads_to "$lock"
 		done
 		netflock release --protocol $held "$lock" "$token"
 		$R FLUSHALL

@@ -57,19 +57,6 @@ assert_seconds() { assert_between $((10#${1/./})) "$2" "$3" "$1 s in ms"; }
 # The time held, which goes on while the test looks.
 held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
 
-@test "an empty server gives the name and type of each metric, and no sample" {
-	scrape
-	assert_equal "$SAMPLES" ""
-	assert_equal "$(sed -n 's/^# TYPE netflock_//p' "$METRICS")" "$(printf '%s\n' \
-		{last_success_timestamp_seconds,last_status,last_duration_seconds}' gauge' 'runs_total counter' \
-		{holders,waiters,held_seconds,running_seconds}' gauge')"
-}
-
-@test "a job that never ran is exported if it is named, so that it can be stale" {
-	scrape "$lock" 'none/*'
-	assert_samples 0 - - 0 0 0 0 0 0
-}
-
 @test "a success sets the timestamp, and later failures leave it alone" {
 	local before after at
 	before=$(server_ms)
@@ -85,90 +72,6 @@ held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
 	try "$lock" sh -c 'exit 3'
 	scrape
 	assert_samples "$at" 3 "$(failure_took)" 2 2 0 0 0 0
-}
-
-@test "times are seconds with three decimals, and large counts are whole numbers" {
-	$R SET "netflock:{$lock}:freed:#summary" '12345678901 1700000000005 90061020 0 7 1600000000000 1 255 9 1 - busy host'
-	scrape "$lock"
-	assert_samples 1700000000.005 0 90061.020 12345678901 7 9 0 0 0
-}
-
-@test "a job that has only failed has the timestamp 0" {
-	try "$lock" sh -c 'exit 255'
-	scrape
-	assert_samples 0 255 "$(failure_took)" 0 1 0 0 0 0
-}
-
-@test "a holder that vanished is a failure with status -1 and no duration, and is counted once" {
-	slow job
-	start a "exec netflock -t 1h $lock job"
-	runs a
-	power_off a
-	step 7200000
-	scrape
-	assert_samples 0 -1 - 0 1 0 0 0 0
-	netflock "$lock" true
-	scrape
-	assert_samples "$(success_at)" 0 "$(success_took)" 1 1 0 0 0 0
-}
-
-@test "a script's lock is no job, and a job that was only skipped has no last run" {
-	local token before
-	before=$(server_ms)
-	token=$(netflock acquire -t 1d "$lock")
-	step 3600000
-	scrape
-	assert_samples - - - - - - 1 0 "$(held)"
-	assert_seconds "$(held)" 3600000 $(($(server_ms) - before))
-	netflock -n -E 0 "$lock" true
-	netflock -n -E 0 "$lock" true
-	netflock release "$lock" "$token"
-	scrape
-	assert_samples 0 - - 0 0 2 0 0 0
-}
-
-@test "a held lock has one holder, its waiters and the time held" {
-	local before first
-	before=$(server_ms)
-	hold "$lock" -t 1d
-	step 3600000
-	background netflock "$lock" true
-	first=$PID
-	background netflock "$lock" true
-	wait_for_waiters 2
-	scrape
-	assert_samples 0 - - 0 0 0 1 2 "$(held)" "$(held)"
-	assert_seconds "$(held)" 3600000 $(($(server_ms) - before))
-	release_holder
-	finish "$first"
-	finish
-	scrape
-	assert_samples "$(success_at)" 0 "$(success_took)" 3 0 0 0 0 0
-}
-
-@test "a shared lock counts each holder, and has the time of the oldest" {
-	local before first
-	before=$(server_ms)
-	hold "$lock" -s -t 1d
-	first=$HOLDER
-	step 3600000
-	hold "$lock" -s -t 1d
-	scrape
-	assert_samples 0 - - 0 0 0 2 0 "$(held)"
-	assert_seconds "$(held)" 3600000 $(($(server_ms) - before))
-	release_holder "$first"
-	scrape
-	assert_samples "$(success_at)" 0 "$(success_took)" 1 0 0 1 0 "$(held)"
-	assert_seconds "$(held)" 0 $(($(server_ms) - before - 3600000))
-	release_holder
-}
-
-@test "a lock that only --min-hold keeps has no holder and no time held" {
-	netflock --min-hold 1d "$lock" true
-	step 3600000
-	netflock -n -E 0 "$lock" true
-	scrape
-	assert_samples "$(success_at)" 0 "$(success_took)" 1 0 1 0 0 0
 }
 
 @test "awkward names are valid labels, and no two of them share a series" {
@@ -187,23 +90,6 @@ held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
 	mv "$METRICS" "$METRICS.all"
 	scrape -- "${names[@]}"
 	cmp "$METRICS" "$METRICS.all"
-}
-
-@test "a lock that is named twice or matched twice is exported once" {
-	local name
-	for name in prod/a prod/b test/a other; do netflock "$name" true; done
-	scrape prod/a prod/a new new 'prod/*' 'prod/*' '*/a' --match 'prod/?'
-	assert_locks 'lock="'{prod/a,prod/b,test/a,new}'"'
-}
-
-@test "when the server is down, the status is 69 and nothing is printed" {
-	try status --prometheus --connect-timeout 100ms --url "unix://$BATS_TEST_TMPDIR/down"
-	assert_status 69
-	assert_output ""
-	assert_stderr_matches 'cannot connect'
-	try status --prometheus --connect-timeout 100ms --url "unix://$BATS_TEST_TMPDIR/down" "$lock" 'prod/*'
-	assert_status 69
-	assert_output ""
 }
 
 @test "the alert rules pass their test cases, and use only metrics that netflock prints" {

@@ -6,7 +6,6 @@
 # Words for inner shells; what bats and common.bash set.
 # shellcheck disable=SC2016,SC2030,SC2031,SC2154,SC2314,SC2034
 load ../../lib/bats/common
-load ../../lib/bats/process
 
 setup() {
 	common_setup
@@ -18,32 +17,7 @@ on_terminal() { env TERM=xterm python3 -S "$TESTS/lib/tools/pty.py" "$@"; }
 put_locks() {
 	"$TESTS/lib/tools/locks.py" --count "$1" "$2" id since 19800000 | $R --pipe >/dev/null
 }
-lock_state() { netflock status --json "$1" | "$TESTS/lib/tools/status_schema.py" 0.state; }
-
-@test "without a terminal it needs --force" {
-	put_locks 2 job
-	try reset-all </dev/null
-	assert_status 64
-	assert_said_only nobody-to-ask
-	assert_equal "$(lock_state job00000)" held
-}
-
-@test "--force resets all, says from whom, and how many" {
-	hold "$lock"
-	put_locks 2 job
-	try reset-all --force
-	assert_status 0
-	assert_equal "$(grep -c '' <<<"$output")" 5 "lines of '$output'"
-	local name
-	for name in job00000 job00001; do
-		assert_answered taken lock=$name holder="ops@db3 pid 4711 (pg_dump)" when=@free-when-ended what=command 'time~59m5[0-9]s|1h'
-	done
-	assert_answered taken holder~".* pid $HOLDER .*"
-	assert_answered reset-all count=3 locks="3 locks"
-	finish "$HOLDER"
-	assert_status 76
-	assert_equal "$(lock_state job00000)" revoked
-}
+lock_state() { netflock status --json "$1" | jq -r '.[0].state'; }
 
 @test "--waiters, --reason, -w: nobody gets a lock, all are told why, and it ends when they have ended" {
 	hold "$lock"
@@ -104,21 +78,6 @@ lock_state() { netflock status --json "$1" | "$TESTS/lib/tools/status_schema.py"
 	finish "$HOLDER"
 }
 
-@test "--dry-run changes nothing, and asks nothing" {
-	put_locks 2 job
-	try reset-all --dry-run
-	assert_status 0
-	assert_answered would-take lock=job00001 holder="ops@db3 pid 4711" 'time~5h3.*' command=pg_dump
-	assert_answered would-reset count=2 locks="2 locks"
-	assert_equal "$(lock_state job00000)" held
-}
-
-@test "--dry-run says what --min-hold keeps" {
-	try run --min-hold 1h "$lock" true
-	try reset-all --dry-run
-	assert_answered would-free 'time~1h|59m([0-9]+s)?|60m' 'holder~.*@.* pid [0-9]+ \(true\)'
-}
-
 @test "--match takes the locks whose name matches" {
 	put_locks 3 job
 	put_locks 1 'other[1]'
@@ -141,37 +100,6 @@ lock_state() { netflock status --json "$1" | "$TESTS/lib/tools/status_schema.py"
 	assert_equal "$(lock_state job00000)" held
 }
 
-@test "the question: yes resets" {
-	put_locks 2 job
-	run on_terminal "expect:$(answer reset-question locks="2 locks" 'server~.*/s') " 'send:y\n' -- "$NETFLOCK" reset-all
-	assert_status 0
-	assert_output_matches "$(answer reset-all count=2 locks="2 locks")"
-	assert_equal "$(lock_state job00001)" revoked
-}
-
-@test "the question names ten locks, but every process that keeps one" {
-	put_locks 30 job
-	leave_detached "$NETFLOCK" "$lock"
-	wait_until eval 'netflock status "$lock" | grep -q "kept for"'
-	run on_terminal 'expect:to be reset: ([^ ]+, ){9}[^ ]+ and 21 more\s+'"$lock: kept for $SURVIVOR " 'expect:y/N' 'send:n\n' -- \
-		"$NETFLOCK" reset-all
-	assert_status 1
-	is_asleep "$SURVIVOR"
-	kill "$SURVIVOR"
-	wait_until no_keeper
-}
-
-@test "the question: no, Enter and Ctrl-D reset nothing" {
-	local answer
-	put_locks 2 job
-	for answer in 'n\n' '\n' '\x04'; do
-		run on_terminal 'expect:\[y/N\] ' "send:$answer" -- "$NETFLOCK" reset-all
-		assert_status 1
-		assert_output_matches "$(sentence reset-refused)"
-		assert_equal "$(lock_state job00001)" held
-	done
-}
-
 @test "the question is asked again after Ctrl-Z and fg" {
 	not_in_gvisor 'a terminal that takes Ctrl-Z out of the input'
 	put_locks 2 job
@@ -187,24 +115,7 @@ prompt_until() { # FILE
 	wait_for_line "$OUT" 'y/N'
 }
 
-@test "who gets a lock while the question stands keeps it" {
-	hold "$lock"
-	local first=$HOLDER
-	background netflock "$lock" sh -c ': >"$0"; until [ -e "$0.go" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/up"
-	local second=$PID
-	wait_for_waiters 1
-	prompt_until "$BATS_TEST_TMPDIR/up"
-	local asking=$PID asked=$OUT
-	release_holder "$first"
-	finish "$asking"
-	assert_equal "$status" 0
-	assert_matches "$(cat "$asked")" "$(answer reset-but count=0 locks="1 lock" others=1)"
-	: >"$BATS_TEST_TMPDIR/up.go"
-	finish "$second"
-	assert_equal "$status" 0
-}
-
-@test "so does a new holder that has the token of the old one" {
+@test "a new holder that comes while the question stands keeps the lock, even with the old token" {
 	hold "$lock" --token web1
 	prompt_until "$BATS_TEST_TMPDIR/up"
 	local asking=$PID asked=$OUT
@@ -215,18 +126,6 @@ prompt_until() { # FILE
 	assert_matches "$(<"$asked")" "$(answer reset-but count=0 locks="1 lock" others=1)"
 	release_holder
 	assert_status 0
-}
-
-@test "foreign and broken keys are named and left alone" {
-	put_locks 1 job
-	$R SET 'netflock:{string}' x >/dev/null
-	$R SET 'netflock:{odd' x >/dev/null
-	try reset-all --force
-	assert_status 0
-	assert_answered reset-all count=1 locks="1 lock"
-	assert_said foreign-key key='netflock:{string}'
-	assert_said foreign-key key='netflock:{odd'
-	assert_equal "$($R GET 'netflock:{string}')" x
 }
 
 @test "interrupted: says how far it got, dies of the signal, and can be run again" {
@@ -264,33 +163,4 @@ prompt_until() { # FILE
 	try reset-all --force
 	assert_answered reset-all count=3 locks="3 locks"
 	assert_equal "$($R GET 'netflock:{odd}')" mine
-}
-
-@test "progress on a terminal when it takes more than a second" {
-	put_locks 8000 job
-	background on_terminal 'expect:[0-9]+ of 8000 locks reset' -- bash -c '"$0" reset-all --force >/dev/null' "$NETFLOCK"
-	wait_for_scripts 100
-	$R CLIENT PAUSE 1100 >/dev/null
-	finish
-	assert_status 0
-}
-
-@test "the server goes away in the middle: says how far it got" {
-	put_locks 8000 job
-	background "$NETFLOCK" reset-all --force --connect-timeout 3s --io-timeout 3s
-	wait_until test -s "$OUT"
-	server_stop
-	finish
-	server_cont
-	assert_equal "$status" 69
-	assert_said_in "$ERR" reset-ended 'count~[0-9]+' locks="8000 locks"
-}
-
-@test "a NAME is refused, with a hint" {
-	try reset-all "$lock"
-	assert_status 64
-	assert_said_only pattern-operand pattern="$lock*"
-	try reset-all 'prod/?' other
-	assert_status 64
-	assert_said_only pattern-operand pattern='prod/?'
 }

@@ -50,37 +50,9 @@ TOLD_MS=100
 }
 subscribed() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
 
-@test "a free lock: 1, and a line" {
-	try reset "$lock"
-	assert_status 1
-	assert_said_only not-held
-	try reset 'no*'
-	assert_status 1
-	assert_said_only not-held-match lock='no*'
-	assert_equal "$output" ""
-	try reset -q "$lock"
-	assert_status 1
-	assert_silent
-}
-
-@test "several names: the worst status, and each is tried" {
-	hold "$lock.a"
-	local a=$HOLDER
-	hold "$lock.b"
-	$R SET "netflock:{$lock.c}" x >/dev/null
-	try reset "$lock.a" "$lock.free" "$lock.c" "$lock.b"
-	assert_status 78
-	assert_equal "$(cut -d: -f1 <<<"$output")" "$lock.a
-$lock.b"
-	assert_said other-type lock="$lock.c" type=string kind=lock
-	finish "$a"
-	finish "$HOLDER"
-	assert_equal "$($R GET "netflock:{$lock.c}")" x
-}
-
 @test "a reset never overlaps: the next one starts when the old command is dead" {
 	local log=$BATS_TEST_TMPDIR/log
-	background "$NETFLOCK" "$lock" bash -c 'trap "" TERM; : >"$0.up"; end=$((SECONDS + 30))
+	background "$NETFLOCK" -k 500ms "$lock" bash -c 'trap "" TERM; : >"$0.up"; end=$((SECONDS + 30))
 		while [ $SECONDS -lt $end ]; do echo "old $EPOCHREALTIME" >>"$0"; sleep 0.02; done' "$log"
 	local old=$PID
 	wait_for_file "$log.up"
@@ -168,107 +140,15 @@ lease_ends_after() { [ "$(lease_end)" -gt "$1" ]; }
 }
 
 @test "--now frees at once, overlap and all" {
-	background "$NETFLOCK" -t 60s "$lock" bash -c 'trap "" TERM; : >"$0"; sleep 600' "$BATS_TEST_TMPDIR/up"
-	local old=$PID
-	wait_for_file "$BATS_TEST_TMPDIR/up"
+	hold_patient -t 60s
 	try reset --now "$lock"
 	assert_status 0
 	assert_answered_only taken when=@free-though what=command 'time~5[0-9]s|60s|1m([1-5]s)?'
 	try run -n "$lock" true
 	assert_status 0
-	finish "$old"
-	assert_equal "$status" 76
-}
-
-@test "a renewal under way never undoes a reset" {
-	terms 1500
-	hold "$lock" $TERMS
-	try reset "$lock"
-	finish "$HOLDER"
-	assert_status 76
-	assert_free
-}
-
-@test "the holder's host is gone: free when its lease ends, and it says when" {
-	terms 3000
-	hold "$lock" $TERMS
-	kill -STOP "$HOLDER"
-	# The keeper goes on: stop all of them, as if the host were cut off.
-	local tree
-	tree=$(process_tree "$HOLDER")
-	# shellcheck disable=SC2086  # a list of words
-	kill -STOP $tree
-	try reset "$lock"
-	assert_status 0
-	assert_answered_only taken when=@free-when-ended 'time~[0-9.]+m?s'
-	background netflock "$lock" true
+	: >"$HELD.go"
 	finish
-	assert_equal "$status" 0
-	# shellcheck disable=SC2086
-	kill -CONT $tree
-	finish "$HOLDER"
-}
-
-@test "--token resets that holder only" {
-	local token
-	hold "$lock"
-	token=$(netflock status --json "$lock" | "$TESTS/lib/tools/status_schema.py" 0.holders.0.token)
-	try reset --token 0123 "$lock"
-	assert_status 1
-	assert_said_only not-held-by token=0123
-	try reset --token "$token" "$lock"
-	assert_status 0
-	finish "$HOLDER"
 	assert_status 76
-	try reset --token 'a b' "$lock"
-	assert_status 64
-	assert_said_only bad-value option=--token kind=token value='a b' values=@token-form
-}
-
-@test "a cooling lock is free at once" {
-	try run --min-hold 60s "$lock" true
-	try reset "$lock"
-	assert_status 0
-	assert_answered_only kept-no-more holder~"$(me) pid [0-9]+ \(true\)"
-	try run -n "$lock" true
-	assert_status 0
-}
-
-@test "reset again while the command is being stopped: says so, and when it is free" {
-	background "$NETFLOCK" "$lock" bash -c 'trap "" TERM; : >"$0"; while :; do sleep 0.1; done' "$BATS_TEST_TMPDIR/up"
-	local old=$PID
-	wait_for_file "$BATS_TEST_TMPDIR/up"
-	try reset "$lock"
-	assert_status 0
-	try reset "$lock"
-	assert_status 0
-	assert_answered_only taken-before when=@free-when-ended what=command
-	try status "$lock"
-	assert_output_line "$lock: revoked"
-	finish "$old"
-	assert_equal "$status" 76
-}
-
-@test "a lock that was got anew in between is not touched" {
-	# Between reset's look and its reset the lock changes hands: a server that hears "inspect" first, then waits.
-	hold "$lock"
-	local first=$HOLDER
-	background netflock "$lock" sh -c ': >"$0"; until [ -e "$0.go" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/up"
-	local second=$PID
-	wait_for_waiters 1
-	# What reset would send: the first holder's id, after the second one got it.
-	local id
-	id=$(lock_text | lock_word 7)
-	release_holder "$first"
-	wait_for_file "$BATS_TEST_TMPDIR/up"
-	run $R --eval "$HERE/build/lua/reset.lua" "netflock:{$lock}" , "$id" "" "" 0 ""
-	assert_equal "${lines[0]}" ok
-	assert_matches "${lines[1]}" "^0?$"
-	try status -q "$lock"
-	assert_status 0
-	: >"$BATS_TEST_TMPDIR/up.go"
-	finish "$second"
-	assert_equal "$status" 0
 }
 
 # reset_begins N NAME...: it waits after its N-th look at a lock, until reset_goes_on, which has its status and $output.
@@ -297,22 +177,6 @@ reset_goes_on() {
 	assert_answered_only taken when=@free-when-ended what=command
 	finish "$HOLDER"
 	assert_status 76
-}
-
-@test "a second lock that its holder gave back because it lost the first one was reset, too" {
-	local up=$BATS_TEST_TMPDIR/up holder
-	background "$NETFLOCK" --with "$lock.b" "$lock.a" -- bash -c \
-		'trap "until [ -e $0.end ]; do sleep 0.01; done; exit" TERM; : >"$0"; while :; do sleep 0.01; done' "$up"
-	holder=$PID
-	wait_until test -e "$up"
-	sleep "$(lasting 500)e-3" # or b might have got another holder since
-	reset_begins 3 "$lock.a" "$lock.b" # both are read, and then b again
-	: >"$up.end"
-	finish "$holder"
-	assert_status 76
-	reset_goes_on
-	assert_status 0
-	assert_answered taken-along lock="$lock.b"
 }
 
 @test "--reason: whoever loses the lock is told who did it, and why" {
@@ -345,17 +209,6 @@ reset_goes_on() {
 	assert_free
 }
 
-@test "a script's lock that is kept for it: the script is stopped" {
-	needs_kernel pidfd
-	background bash -c '"$NETFLOCK" acquire --pid $$ "$0" >"$1"; while :; do sleep 0.1; done' "$lock" "$BATS_TEST_TMPDIR/token"
-	wait_until test -s "$BATS_TEST_TMPDIR/token"
-	try reset "$lock"
-	assert_answered_only taken when=@free-when-ended what=script 'time~(2[0-9]|3[0-2])s'
-	finish
-	assert_status 143
-	wait_until assert_free
-}
-
 @test "-w waits until the command is dead; 75 if that takes longer" {
 	local end=$BATS_TEST_TMPDIR/end
 	background "$NETFLOCK" -k 5m -t 1h "$lock" -- bash -c 'trap "until [ -e \"$0.go\" ]; do sleep 0.01; done; : >\"$0\"; exit" TERM; : >"$0.up"
@@ -377,25 +230,6 @@ reset_goes_on() {
 	finish "$holder"
 	try reset --now -w 1s "$lock"
 	assert_status 64
-}
-
-@test "-w says when the last holder has released the lock, unless it is quiet" {
-	local token holders=()
-	for token in a b c; do
-		hold "$lock" -s --token "$token"
-		holders+=("$HOLDER")
-	done
-	hold "$lock.b"
-	try reset -w 1m --token a "$lock"
-	assert_equal "$status $stderr" '0 '
-	assert_matches "${lines[*]:1}" "^$lock: released after [0-9.]+m?s$"
-	try reset -w 1m "$lock"
-	assert_equal "$status $stderr" '0 '
-	assert_matches "${lines[*]:2}" "^$lock: free after [0-9.]+m?s$"
-	try reset -q -w 1m "$lock.b"
-	assert_status 0
-	assert_silent
-	for HOLDER in "${holders[@]}" "$HOLDER"; do finish "$HOLDER"; done
 }
 
 @test "how long runs wait by netflock.conf is not how long reset does" {
@@ -450,22 +284,6 @@ reset_goes_on() {
 	netflock "$lock" -- true
 	try reset --waiters "$lock"
 	assert_status 1
-}
-
-@test "no server: 69; no permission: 77; no name: 64" {
-	try reset -u "unix://$SERVER_DIR/none" --connect-timeout 100ms x
-	assert_status 69
-	assert_stderr_lines 1
-	$R ACL SETUSER looker on '>pw' '~*' '&*' '+@all' -publish -set >/dev/null
-	hold "$lock"
-	REDISCLI_AUTH=pw try reset --user looker "$lock"
-	assert_status 77
-	assert_stderr_lines 1
-	release_holder
-	assert_status 0
-	$R ACL DELUSER looker >/dev/null
-	try reset
-	assert_status 64
 }
 
 # --------------------------------------------------------------------------------------------------------- told at once

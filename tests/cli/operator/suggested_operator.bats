@@ -4,6 +4,7 @@
 # What status, reset, acquire and a guessed subcommand suggest works as printed.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # the helpers set variables; inner shells expand their words
 load ../../lib/bats/common
+load ../../lib/bats/cells
 load ../../lib/bats/by_hand
 load ../../lib/bats/process
 load ../../lib/bats/suggested
@@ -35,7 +36,7 @@ MEANT="did you mean $CALL\?"
 	assert_output_matches '^backup: free.*@monthly'
 	guess logs backup
 	follow "$MEANT"
-	assert_output_matches ' 0 +true$'
+	assert_cells 'STATUS|COMMAND' '0|true'
 	guess pause backup
 	follow "$MEANT" DUR=1h
 	guess resume backup
@@ -92,11 +93,11 @@ MEANT="did you mean $CALL\?"
 	netflock "${AT[@]}" "${MONTHLY[@]}" backup true
 	by_hand status "${AT[@]}"
 	follow "$CALL lists the idle"
-	assert_output_line 'backup .* ok .*'
+	assert_cells 'NAME|HEALTH' 'backup|ok'
 	run -1 netflock "${AT[@]}" "${MONTHLY[@]}" report false
 	by_hand status "${AT[@]}"
 	follow "see $CALL"
-	assert_output_line 'report .* failed .*'
+	assert_cells 'NAME|HEALTH' 'backup|ok' 'report|failed'
 }
 
 @test "the name that is offered for a mistyped one leads to the lock" {

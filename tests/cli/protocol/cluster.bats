@@ -38,8 +38,8 @@ slots_served() { [ "$($R GET x)" = "" ]; }
 	release_holder
 	assert_status 0
 	run -127 netflock "$path" ./absent
-	try history --failed "$path"
-	assert_output_line '.* 127 +./absent'
+	try history --failed --json "$path"
+	assert_equal "$(jq -c 'map([.status, .command])' <<<"$output")" '[[127,"./absent"]]'
 }
 
 @test "status finds the lock of another protocol, although the keys that it reads are in different slots" {

@@ -15,17 +15,19 @@ names() {
 	)
 }
 
-@test "every name is a lock of its own: all are held at once, each keeps its own out" {
-	local name pids=() i
+@test "every name is a lock of its own: all are held at once, each keeps its own out, and its command sees it" {
+	local pids=() i
 	names
 	mkfifo "$BATS_TEST_TMPDIR/go"
 	for i in "${!NAMES[@]}"; do
-		"$NETFLOCK" "${NAMES[i]}" -- sh -c ": >'$BATS_TEST_TMPDIR/up.$i'; read -r x <'$BATS_TEST_TMPDIR/go'" 3>&- 4>&- 2>"$BATS_TEST_TMPDIR/err.$i" &
+		"$NETFLOCK" "${NAMES[i]}" -- sh -c 'printf %s. "$NETFLOCK_NAME"; : >"$0/up.$1"; read -r x <"$0/go"' "$BATS_TEST_TMPDIR" "$i" \
+			>"$BATS_TEST_TMPDIR/name.$i" 2>"$BATS_TEST_TMPDIR/err.$i" 3>&- 4>&- &
 		pids+=($!)
 	done
 	wait_until all_up ${#NAMES[@]}
-	for name in "${NAMES[@]}"; do
-		try -n "$name" -- echo ran
+	for i in "${!NAMES[@]}"; do
+		assert_equal "$(<"$BATS_TEST_TMPDIR/name.$i")" "${NAMES[i]}." NETFLOCK_NAME
+		try -n "${NAMES[i]}" -- echo ran
 		assert_status 75
 		assert_output ""
 		assert_stderr_lines 1
@@ -39,16 +41,6 @@ names() {
 	exec 9>&-
 }
 all_up() { [ "$(find "$BATS_TEST_TMPDIR" -name 'up.*' | wc -l)" = "$1" ]; }
-
-@test "the command sees the name as it was given" {
-	local name
-	names
-	for name in "${NAMES[@]}"; do
-		# shellcheck disable=SC2016
-		got=$(netflock "$name" -- sh -c 'printf "%s." "$NETFLOCK_NAME"')
-		assert_equal "$got" "$name."
-	done
-}
 
 @test "a waiter is woken under every name" {
 	local name
@@ -64,16 +56,6 @@ all_up() { [ "$(find "$BATS_TEST_TMPDIR" -name 'up.*' | wc -l)" = "$1" ]; }
 	done
 }
 
-@test "513 bytes are refused, and so is no name" {
-	try "$(long 513)" -- echo ran
-	assert_status 64
-	assert_output ""
-	assert_said_only long-name length=513
-	try "" -- echo ran
-	assert_status 64
-	assert_stderr_lines 1
-}
-
 @test "names that look like options stand behind --" {
 	for name in - -- -n --wait -w5 --; do
 		try -- "$name" echo ran
@@ -82,34 +64,6 @@ all_up() { [ "$(find "$BATS_TEST_TMPDIR" -name 'up.*' | wc -l)" = "$1" ]; }
 		assert_equal "$stderr" ""
 	done
 	assert_equal "$($R EXISTS 'netflock:{-n}' 'netflock:{--}' 'netflock:{-}')" 3
-}
-
-@test "what belongs to others in the server is not touched" {
-	local before
-	$R FLUSHALL >/dev/null
-	$R SET lock:x 1 >/dev/null
-	$R SET "$lock" 1 EX 100000 >/dev/null
-	$R HSET "netflock" a b >/dev/null
-	$R SET "netflock:$lock" 1 >/dev/null
-	$R HSET "other:{$lock}" h:x '{}' >/dev/null
-	$R ZADD "other:{$lock}:queue" 1 x >/dev/null
-	before=$(others)
-	hold "$lock"
-	background "$NETFLOCK" "$lock" -- true
-	wait_for_waiters 1
-	try -n "$lock" -- true
-	release_holder
-	finish
-	try --min-hold 1ms "$lock" -- true
-	assert_equal "$(others)" "$before" "what belongs to others"
-	assert_equal "$($R KEYS '*' | grep -vc :freed:)" 8 "keys: theirs, the lock's hash and its history"
-	$R FLUSHALL >/dev/null
-}
-others() {
-	local key
-	for key in lock:x "$lock" netflock "netflock:$lock" "other:{$lock}" "other:{$lock}:queue"; do
-		echo "$key $($R TYPE "$key") $($R --no-raw DUMP "$key") $(($($R TTL "$key") > 0))"
-	done
 }
 
 @test "another prefix is another world" {

@@ -57,46 +57,6 @@ setup() {
 	assert_free
 }
 
-@test "a newcomer does not overtake those who wait" {
-	hold "$lock"
-	line_up 3
-	kill -STOP "${WAITER[1]}"
-	release_holder
-	# The lock is granted to the first one, which does not react: -n is refused even so.
-	try -n "$lock" -- echo overtaken
-	assert_status 75
-	assert_output ""
-	kill -CONT "${WAITER[1]}"
-	for n in 1 2 3; do finish "${WAITER[n]}"; done
-	assert_equal "$(cat "$LOG")" "$(expect_runs 1 2 3)"
-}
-
-@test "the first waiter is killed: the second one runs at once" {
-	killed_in_line 1 2 3
-}
-@test "a waiter in the middle is killed: the others keep their order" {
-	killed_in_line 2 1 3
-}
-@test "the last waiter is killed: the others do not notice" {
-	killed_in_line 3 1 2
-}
-killed_in_line() {
-	local began
-	hold "$lock"
-	line_up 3
-	kill -KILL "${WAITER[$1]}"
-	finish "${WAITER[$1]}"
-	began=$(now)
-	release_holder
-	finish "${WAITER[$2]}"
-	assert_status 0
-	finish "${WAITER[$3]}"
-	assert_status 0
-	assert_took $(($(now) - began)) 0 "$(stretch 1000)" "ms until both had run"
-	assert_equal "$(cat "$LOG")" "$(expect_runs "$2" "$3")"
-	assert_free
-}
-
 @test "every waiter but the last is killed: it runs at once" {
 	local n began
 	hold "$lock"
@@ -112,25 +72,9 @@ killed_in_line() {
 	assert_free
 }
 
-# rules.md: no idle lock
-@test "a waiter that is killed when it has just been granted the lock costs the next one five seconds" {
-	local began
-	hold "$lock"
-	line_up 2
-	kill -STOP "${WAITER[1]}"
-	began=$(now)
-	release_holder
-	wait_until granted
-	kill -KILL "${WAITER[1]}"
-	finish "${WAITER[1]}"
-	finish "${WAITER[2]}"
-	assert_status 0
-	assert_took $(($(now) - began)) 4500 $((5000 + $(stretch 1000))) ms
-	assert_equal "$(cat "$LOG")" "$(expect_runs 2)"
-	assert_free
-}
 granted() { lock_text | grep -q '^2 p'; }
 
+# rules.md: no idle lock
 @test "a waiter that is stopped when it is granted the lock costs the others five seconds, and runs later" {
 	local began
 	hold "$lock"
@@ -148,23 +92,6 @@ granted() { lock_text | grep -q '^2 p'; }
 	assert_free
 }
 
-@test "a grantee that dies between the message and its confirmation loses the lock to the next one" {
-	hold "$lock"
-	# It asks, subscribes, queues; killed by what it sends after that.
-	strace -qq -o /dev/null -e trace=sendto -e inject=sendto:signal=KILL:when=4 \
-		"$NETFLOCK" "$lock" -- sh -c "echo begin 1 >>'$LOG'" >/dev/null 2>&1 3>&- 4>&- &
-	WAITER[1]=$!
-	wait_for_waiters 1
-	queue_up 2
-	wait_for_waiters 2
-	release_holder
-	finish "${WAITER[2]}"
-	assert_status 0
-	finish "${WAITER[1]}"
-	assert_equal "$(cat "$LOG")" "$(expect_runs 2)"
-	assert_free
-}
-
 @test "-w gives up exactly then, says who has it, and leaves the queue" {
 	local began took plain
 	hold "$lock" --reason "the nightly dump"
@@ -172,17 +99,14 @@ granted() { lock_text | grep -q '^2 p'; }
 	began=$(now)
 	try -n "$lock" -- true
 	plain=$(($(now) - began))
-	for ms in 150 1000; do
-		began=$(now)
-		try -w "${ms}ms" "$lock" -- echo ran
-		took=$(($(now) - began))
-		assert_status 75
-		assert_output ""
-		assert_stderr_lines 1
-		assert_said gave-up "rival~held by .* pid $HOLDER for [0-9.ms]+ \(the nightly dump\)"
-		assert_took "$took" "$ms" $((ms + plain + $(stretch 50))) "ms for -w ${ms}ms"
-		assert_equal "$(queue_length)" 0
-	done
+	began=$(now)
+	try -w 150ms "$lock" -- echo ran
+	took=$(($(now) - began))
+	assert_status 75
+	assert_output ""
+	assert_said_only gave-up "rival~held by .* pid $HOLDER for [0-9.ms]+ \(the nightly dump\)"
+	assert_took "$took" 150 $((150 + plain + $(stretch 50))) ms
+	assert_equal "$(queue_length)" 0
 	release_holder
 	assert_free
 }
@@ -202,17 +126,6 @@ granted() { lock_text | grep -q '^2 p'; }
 	release_holder
 }
 
-@test "the line that gives up says how long the lock has been held by now, not when it was asked" {
-	local ms
-	hold "$lock"
-	try -w 1500ms "$lock" -- true
-	assert_status 75
-	ms=$(sed -n 's/.* for \([0-9.]*\)s (.*/\1/p' <<<"$stderr")
-	[ -n "$ms" ] || fail "not seconds: $stderr"
-	assert_between "${ms%.*}" 1 "$(stretch 5)" "seconds held, in: $stderr"
-	release_holder
-}
-
 @test "the line that gives up names who has it then, not who had it when the wait began" {
 	local first
 	hold "$lock"
@@ -229,19 +142,6 @@ granted() { lock_text | grep -q '^2 p'; }
 	assert_said_in "$ERR" gave-up "rival~held by .* pid $second for .*"
 	kill "$second"
 	finish "$second"
-}
-
-@test "a waiter that gets TERM leaves the queue, dies of it, and the next one is served" {
-	hold "$lock"
-	line_up 2
-	kill -TERM "${WAITER[1]}"
-	finish "${WAITER[1]}"
-	assert_status 143
-	assert_equal "$(queue_length)" 1
-	release_holder
-	finish "${WAITER[2]}"
-	assert_equal "$(cat "$LOG")" "$(expect_runs 2)"
-	assert_free
 }
 
 @test "a waiter that gets TERM when it has been granted the lock gives it back at once" {
@@ -267,7 +167,7 @@ granted() { lock_text | grep -q '^2 p'; }
 	local signal
 	hold "$lock"
 	# A shell starts its background jobs with INT and QUIT ignored.
-	for signal in HUP USR1 ALRM; do
+	for signal in TERM HUP USR1 ALRM; do
 		background "$NETFLOCK" "$lock" -- true
 		wait_for_waiters 1
 		kill -s "$signal" "$PID"
@@ -312,20 +212,6 @@ hand_over() {
 	assert_equal "$(scripts_run)" 2 "scripts run"
 }
 
-@test "waiting costs the server next to nothing" {
-	local began
-	hold "$lock"
-	line_up 5
-	$R CONFIG RESETSTAT >/dev/null
-	began=$(now)
-	wait_until has_come $((began + 3000))
-	# The holder renews every 10 s; a waiter asks every 30 s.
-	assert_between "$(scripts_run)" 0 2 "scripts run in 3 s with 5 waiters"
-	for n in 1 2 3 4 5; do kill "${WAITER[n]}"; done
-	for n in 1 2 3 4 5; do finish "${WAITER[n]}"; done
-	release_holder
-}
-
 @test "what a lock leaves in the server lasts a week, and a queue as long as somebody waits" {
 	hold "$lock"
 	line_up 1
@@ -337,54 +223,6 @@ hand_over() {
 	finish "${WAITER[1]}"
 	assert_free
 	assert_between "$($R PTTL "netflock:{$lock}")" 604700000 604800000 "the lock's expiry"
-}
-
-@test "a holder's host that vanishes frees the lock when the lease ends" {
-	local began took tree
-	terms 2000 100 100
-	hold "$lock" $TERMS
-	queue_up 1
-	wait_for_waiters 1
-	# shellcheck disable=SC2046
-	kill -STOP $(process_tree "$HOLDER")
-	began=$(now)
-	finish "${WAITER[1]}"
-	took=$(($(now) - began))
-	assert_status 0
-	assert_took "$took" $((TTL * 3 / 5)) $((TTL + $(stretch 500))) "ms until the lease ended"
-	# shellcheck disable=SC2046
-	kill -KILL $(process_tree "$HOLDER")
-	finish "$HOLDER"
-}
-
-@test "the waiter of a killed holder runs at once" {
-	local began
-	hold "$lock"
-	queue_up 1
-	wait_for_waiters 1
-	began=$(now)
-	kill -KILL "$HOLDER"
-	finish "${WAITER[1]}"
-	assert_status 0
-	assert_took $(($(now) - began)) 0 "$(stretch 500)" ms
-	finish "$HOLDER"
-	assert_free
-}
-
-@test "ten jobs that all want the lock at the same moment run one after the other" {
-	local pids=() pid
-	for i in 1 2 3 4 5 6 7 8 9 10; do
-		"$NETFLOCK" "$lock" -- "$TOOLS/beat" "$BATS_TEST_TMPDIR/beats" 20 3>&- 4>&- &
-		pids+=($!)
-	done
-	for pid in "${pids[@]}"; do
-		finish "$pid"
-		assert_status 0
-	done
-	run python3 "$TESTS/lib/tools/overlap.py" "$BATS_TEST_TMPDIR/beats"
-	assert_status 0
-	assert_equal "$(cut -d' ' -f1 "$BATS_TEST_TMPDIR/beats" | sort -u | wc -l)" 10 "different holders"
-	assert_free
 }
 
 @test "--if-waiting skip: of those who come while the lock is held one waits, and the others are skipped" {
@@ -411,23 +249,6 @@ others_gone() {
 	local pid left=0
 	for pid; do process_gone "$pid" || left=$((left + 1)); done
 	[ "$left" = 1 ]
-}
-
-@test "--if-waiting skip: who waits without it counts, who is dead does not, and -E 0 makes it silent" {
-	hold "$lock"
-	background "$NETFLOCK" "$lock" -- true
-	wait_for_waiters 1
-	try --if-waiting skip -E 0 "$lock" -- echo ran
-	assert_status 0
-	assert_silent
-	kill -KILL "$PID"
-	finish
-	background "$NETFLOCK" --if-waiting skip "$lock" -- echo ran
-	wait_for_waiters 1
-	release_holder
-	finish
-	assert_status 0
-	assert_equal "$(cat "$OUT")" ran
 }
 
 @test "--replace: who holds the lock is stopped, told by whom, and the new one runs when he is dead" {

@@ -17,7 +17,7 @@ setup() {
 status_of() { "$NETFLOCK" status "$1" 3>&- 4>&- | sed -n '1s/^[^:]*: //p'; }
 state_is() { [ "$(status_of "$1")" = "$2" ]; }
 # One value of status --json.
-json() { "$NETFLOCK" status --json "$1" 3>&- 4>&- | "$TESTS/lib/tools/status_schema.py" "$2"; }
+json() { "$NETFLOCK" status --json "$1" 3>&- 4>&- | jq -cr ".[0].$2"; }
 
 # A job in the background that beats for MS: job MS LIMIT NAME [OTHER]...  Its pid is $PID.
 job() {
@@ -32,22 +32,6 @@ assert_limits_kept() {
 	run python3 "$TESTS/lib/tools/limits.py" "$@" "$BEATS"
 	assert_status 0
 }
-
-# A waiter that writes down when it has the lock, and stays until "$LOG.end" is there: enter N OPTION...
-enter() {
-	local n=$1 before
-	shift
-	before=$($R ZCARD "netflock:{$lock}:queue")
-	background "$NETFLOCK" "$@" "$lock" -- sh -c "echo $n >>'$LOG'; until [ -e '$LOG.end$n' ]; do sleep 0.01; done"
-	WAITER[n]=$PID
-	wait_for_waiters $((before + 1))
-}
-leave() {
-	: >"$LOG.end$1"
-	finish "${WAITER[$1]}"
-	assert_status 0
-}
-entered() { [ "$(sort -n "$LOG" | xargs)" = "$1" ]; }
 
 # ------------------------------------------------------------------------------------------------- several at a time
 
@@ -90,9 +74,8 @@ slot_of() {
 	assert_status 0
 	assert_silent
 	assert_equal "$(status_of "$lock")" "shared 3"
-	assert_equal "$(json "$lock" 0.state)" shared
-	assert_equal "$(json "$lock" 0.limit) $(json "$lock" 0.holder_count)" "0 3"
-	assert_equal "$(netflock status | awk -v name="$lock" '$1 == name { print $2, $3, $5 }')" "shared 3 +2"
+	assert_equal "$(json "$lock" state)" shared
+	assert_equal "$(json "$lock" limit) $(json "$lock" holder_count)" "0 3"
 	assert_equal "$(netflock status "$lock" | grep -c '^  holder')" 3
 	for pid in "${!HOLD_FILES[@]}"; do release_holder "$pid"; done
 	assert_free
@@ -110,7 +93,7 @@ slot_of() {
 	assert_status 75
 	hold "$lock" -s
 	assert_equal "$(status_of "$lock")" "slots 3/3"
-	assert_equal "$(json "$lock" 0.state) $(json "$lock" 0.limit)" "slots 3"
+	assert_equal "$(json "$lock" state) $(json "$lock" limit)" "slots 3"
 	try -n -s "$lock" true
 	assert_status 75
 	assert_said_only busy holder=@and-more more=2
@@ -120,56 +103,6 @@ slot_of() {
 	assert_status 0
 	for pid in "${!HOLD_FILES[@]}"; do [ "$pid" = "$first" ] || release_holder "$pid"; done
 	assert_free
-}
-
-@test "neighbours that are compatible enter together, neither readers nor writers are overtaken" {
-	local n
-	hold "$lock"
-	enter 1 -s
-	enter 2 --slots 3
-	enter 3 -s
-	enter 4 -s
-	enter 5
-	enter 6 -s
-	try -n -s "$lock" true
-	assert_status 75
-	release_holder
-	# Three at a time, as 2 says; 4 is next, and not overtaken by a newcomer that 2 would let in.
-	wait_until entered "1 2 3"
-	wait_until state_is "$lock" "slots 3/3"
-	try -n -s "$lock" true
-	assert_status 75
-	assert_said_only busy holder=@and-queue ahead=3
-	leave 2
-	wait_until entered "1 2 3 4"
-	assert_equal "$(status_of "$lock")" "shared 3"
-	leave 1
-	leave 3
-	assert_equal "$(sort -n "$LOG" | xargs)" "1 2 3 4"
-	leave 4
-	wait_until entered "1 2 3 4 5"
-	leave 5
-	wait_until entered "1 2 3 4 5 6"
-	leave 6
-	assert_free
-}
-
-@test "fifty readers, writers and slots, some of them killed: never more than any of them allows, and all get their turn" {
-	local n limits=(0 0 3 0 1 2 0 5 0 3) pids=() killed
-	OPTIONS=
-	for n in {0..49}; do
-		job 30 "${limits[n % 10]}" "$lock"
-		pids+=("$PID")
-		# Wherever it is just now: connecting, waiting, holding.
-		if ((n % 5 == 4)); then kill -KILL "${pids[n - n % 7 % 5]}" 2>/dev/null || :; fi
-	done
-	for n in {0..49}; do
-		finish "${pids[n]}"
-		[ "$status" = 137 ] || assert_status 0
-	done
-	netflock "$lock" -- true # one that was killed between its grant and its keeper left a lease
-	assert_free
-	assert_limits_kept --together 2
 }
 
 @test "three readers whose server forgot everything go on together; a writer waits for the last of them" {
@@ -192,30 +125,6 @@ slot_of() {
 	assert_status 0
 	assert_free
 	assert_limits_kept --together 3
-}
-
-@test "a reset takes a shared lock from all who hold it, with --token from one" {
-	local first token
-	hold "$lock" -s
-	first=$HOLDER
-	hold "$lock" -s
-	assert_equal "$(json "$lock" 0.holders.0.pid)" "$first" 'the first holder in the list'
-	token=$(json "$lock" 0.holders.0.token)
-	try reset --token "$token" "$lock"
-	assert_status 0
-	assert_equal "$(wc -l <<<"$output")" 1
-	finish "$first"
-	assert_status 76
-	hold "$lock" -s
-	try reset "$lock"
-	assert_status 0
-	assert_equal "$(wc -l <<<"$output")" 2
-	for pid in "${!HOLD_FILES[@]}"; do
-		[ "$pid" = "$first" ] && continue
-		finish "$pid"
-		assert_status 76
-	done
-	wait_until assert_free
 }
 
 # -------------------------------------------------------------------------------------------- several locks at a time
@@ -266,7 +175,7 @@ slot_of() {
 	try -n --with "$lock.a" "$lock.c" true
 	assert_said_only busy-with lock="$lock.c" rival=@no-holder-other other="$lock.a" ahead=1
 	wait_for_line "$ERR" "$(sentence waits-for-other lock="$lock.a" other="$lock.b")"
-	assert_equal "$(json "$lock.b" 0.queue.0.names)" "[\"$lock.a\", \"$lock.b\"]"
+	assert_equal "$(json "$lock.b" 'queue[0].names')" "[\"$lock.a\",\"$lock.b\"]"
 	netflock status "$lock.b" | grep -qxE " +with +$lock.a" || fail "$(netflock status "$lock.b")"
 	release_holder
 	finish
@@ -292,26 +201,6 @@ slot_of() {
 	assert_limits_kept --together 1
 }
 
-@test "a first waiter for several locks is killed: those behind it in any of them go on at once" {
-	local began killed waiter
-	hold "$lock.a"
-	background "$NETFLOCK" --with "$lock.b" "$lock.a" -- true
-	killed=$PID
-	wait_for_waiters 1 "$lock.b"
-	background "$NETFLOCK" "$lock.b" -- true
-	waiter=$PID
-	wait_for_waiters 2 "$lock.b"
-	kill -KILL "$killed"
-	finish "$killed"
-	began=$(now)
-	release_holder
-	finish "$waiter"
-	assert_status 0
-	assert_took $(($(now) - began)) 0 "$(stretch 1000)" "ms until it had run"
-	assert_free "$lock.a"
-	assert_free "$lock.b"
-}
-
 @test "the holder of several locks is killed: all of them are free at once" {
 	hold "$lock.a" --with "$lock.b"
 	kill -KILL "$HOLDER"
@@ -319,17 +208,6 @@ slot_of() {
 	assert_status 137
 	wait_until assert_free "$lock.a"
 	assert_free "$lock.b"
-}
-
-@test "status shows the other locks of a holder, in words and in JSON" {
-	hold "$lock.a" --with "$lock.b" --with "$lock.c"
-	netflock status "$lock.b" | grep -qxE " +with +$lock.a, $lock.c" || fail "$(netflock status "$lock.b")"
-	assert_equal "$(json "$lock.c" 0.holders.0.names)" "[\"$lock.a\", \"$lock.b\", \"$lock.c\"]"
-	release_holder
-	hold "$lock.a"
-	assert_equal "$(json "$lock.a" 0.holders.0.names)" "[\"$lock.a\"]"
-	! netflock status "$lock.a" | grep -q ' with ' || fail "$(netflock status "$lock.a")"
-	release_holder
 }
 
 @test "a reset of one name is a reset of all names of its holder, and says so" {

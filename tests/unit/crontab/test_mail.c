@@ -14,10 +14,10 @@
 #include "crontab/parse/call.h"
 #include "crontab/parse/variables.h"
 
-#include "crontab/output.h"
-#include "crontab/simulation.h"
 #include "cmocka/empty_environment.h"
 #include "cmocka/scratch_directory.h"
+#include "crontab/output.h"
+#include "crontab/simulation.h"
 
 static struct crontab_call call;
 static struct variables variables;
@@ -92,6 +92,7 @@ TEST(commas_and_blanks_separate_recipients)
 	} rows[] = {
 		{ .to = "a,b c\td", .arguments = "[a][b][c][d]" },
 		{ .to = " ,a,, ", .arguments = "[a]" },
+		{ .to = "/dev/null,a", .arguments = "[a]" },
 		{ .to = "a-b|c/d:e", .arguments = "[a-b|c/d:e]" },
 		{ .to = "Ann Lee <a@x>, \tb",
 		    .arguments = "[Ann Lee <a@x>][b]" },
@@ -102,6 +103,7 @@ TEST(commas_and_blanks_separate_recipients)
 		":include:list", "\"-t\"", "\\/file", "<|prog>", "< -t>",
 		"a\x7f", "a\x1f" };
 
+	setenv("MAILTO", "caller", 1);
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		set("MAILTO", rows[i].to);
 		assert_int_equal(prepare("work"), 0);

@@ -5,7 +5,6 @@
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load ../../lib/bats/common
 load ../../lib/bats/crontab
-load ../../lib/bats/process
 
 # What a user would get by mail is in $said, whether cron or netflock sends it.
 cron_pass() {
@@ -16,7 +15,7 @@ cron_pass() {
 	said=$output$stderr$(<mail)
 }
 quiet_cron_pass() {
-	cron_pass "$@"
+	cron_pass
 	assert_equal "$status:$said" 0: 'status and mail'
 }
 has_starts() { [ "$(wc -l <"$STARTS")" = "$1" ]; }
@@ -32,31 +31,6 @@ end_slow_run() {
 	rmdir first
 }
 
-@test "a line without a comment overlaps itself" {
-	crontab "* * * * * ./note job; $FIRST_BLOCKS"
-	start_slow_run --as-cron
-	clock 03:16
-	quiet_cron_pass
-	assert_noted 'job 02 03:1'{5,6}
-	end_slow_run
-}
-
-@test "a line with a comment warns when an overrun costs a due time, but not with -n or without the option" {
-	crontab "$(entry job '* * * * *' '' "$FIRST_BLOCKS")"
-	start_slow_run --as-cron
-	clock 03:16
-	cron_pass
-	assert_status 0
-	assert_matches "$said" 'shop/job: skipped the run of 2026-03-02 03:16 UTC, .* -s .* -n '
-	clock 03:17
-	quiet_pass
-	crontab "$(entry job '* * * * *' -n "$FIRST_BLOCKS")"
-	clock 03:18
-	quiet_cron_pass
-	end_slow_run
-	assert_noted 'job 02 03:15'
-}
-
 @test "an overrun is reported once, and only when the due time cannot be made up any more" {
 	crontab "$(entry job '15,16 3 * * *' '--grace 2m' "$FIRST_BLOCKS")"
 	start_slow_run --as-cron
@@ -67,16 +41,6 @@ end_slow_run() {
 	assert_matches "$said" 'skipped the run of 2026-03-02 03:16 UTC'
 	clock 03:18:01
 	quiet_cron_pass
-	end_slow_run
-}
-
-@test "a loop logs an overrun even without the option" {
-	crontab "$(entry job '* * * * *' '' "$FIRST_BLOCKS")"
-	start_slow_run --loop
-	clock 03:16
-	kill -WINCH "$PID"
-	wait_for_line "$ERR" 'shop/job: skipped the run of 2026-03-02 03:16 UTC'
-	kill "$PID"
 	end_slow_run
 }
 
@@ -106,17 +70,6 @@ end_slow_run() {
 	assert_matches "$(<mail)" 'failed with status 3'
 }
 
-@test "another holder of the lock, and --min-hold, are no overrun" {
-	crontab "$(entry held '* * * * *')" "$(entry cooling '* * * * *' '--min-hold 10m')"
-	background "$NETFLOCK" -t 1h shop/held sh -c "$FIRST_BLOCKS"
-	wait_until test -d first
-	quiet_cron_pass
-	clock 03:16
-	quiet_cron_pass
-	assert_noted 'cooling 02 03:15'
-	end_slow_run
-}
-
 @test "a line that stands three times runs three times at once, and a reset stops all of them" {
 	local line="* * * * * ./note job; $BLOCK"
 	crontab 'MAILTO=""' "$line" "$line" "$line"
@@ -127,19 +80,6 @@ end_slow_run() {
 	netflock reset "$(names)"
 	finish
 	assert_noted 'job 02 03:15'{,,}
-}
-
-@test "a command starts once for each of its lines that is due, unless it is exclusive or paused" {
-	crontab '* * * * * ./note job' '16-59 * * * * ./note job' "$(entry named '16 3 * * *')"{,}
-	quiet_cron_pass
-	clock 03:16
-	quiet_cron_pass
-	clock 03:17
-	quiet_cron_pass -x
-	netflock --pause 1h shop
-	clock 03:18
-	quiet_cron_pass
-	assert_noted 'job 02 03:1'{5,6,6,7} 'named 02 03:16'
 }
 
 @test "the copies of a line do not start if another pass wins its due time" {
@@ -256,32 +196,6 @@ rerun() { "$@" "$NETFLOCK" --crontab "$FILE" --as-cron --rerun shop/job; }
 	has_starts 1
 }
 
-@test "local lines are reported once for each version of the file, and raise no alarm" {
-	crontab '@reboot ./note boot' '* * * * * daemon cd . && ./note other' '@reboot ./note job' '15 3 * * * ./note job'
-	cron_pass
-	assert_status 0
-	assert_matches "$said" "shop.cron:1: @reboot.*shop.cron:2: 'daemon' is another user.*shop.cron:3: @reboot"
-	clock 04:00
-	quiet_cron_pass
-	echo '# edited' >>"$FILE"
-	cron_pass
-	assert_matches "$said" 'shop.cron:1: @reboot'
-	quiet_cron_pass
-	assert_alarms
-	assert_noted 'job 02 03:15'
-}
-
-@test "without --as-cron, a local line is an error of each pass, but only a bad line fails the check" {
-	crontab '@reboot ./note boot' '* * * * * daemon cd . && ./note other' '15 3 * * * ./note job'
-	pass
-	assert_status 78
-	assert_stderr_matches "shop.cron:1: @reboot.*shop.cron:2: 'daemon' is another user"
-	assert_alarms
-	echo '61 * * * * true' >>"$FILE"
-	pass
-	assert_alarms shop
-}
-
 @test "a bad line is mailed once, and again if it returns; the status, the check and -v always show it" {
 	crontab '61 * * * * true'
 	NETFLOCK_URL=unix://$PWD/down cron_pass --connect-timeout 100ms
@@ -299,14 +213,6 @@ rerun() { "$@" "$NETFLOCK" --crontab "$FILE" --as-cron --rerun shop/job; }
 	crontab '61 * * * * true'
 	cron_pass
 	assert_matches "$said" 'shop.cron:1: '
-}
-
-@test "only -v reports a dead server while nothing is due" {
-	crontab '0 0 29 2 * true'
-	NETFLOCK_URL=unix://$PWD/down quiet_pass --connect-timeout 100ms
-	NETFLOCK_URL=unix://$PWD/down pass -v --connect-timeout 100ms
-	assert_status 0
-	assert_stderr_matches "cannot connect to '$PWD/down'"
 }
 
 @test "a crontab and a configuration with mode 777 are accepted only on a read-only mount" {

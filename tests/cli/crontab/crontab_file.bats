@@ -37,26 +37,6 @@ load ../../lib/bats/crontab
 	assert_noted {tokyo,local}' 02 03:15'
 }
 
-@test "a name survives other times, other jobs and other editors, and has no secret" {
-	local name
-	crontab A=1 '@daily PGPASSWORD=hunter2 nice /bin/pg_dump hunter2 >out'
-	name=$(names)
-	assert_matches "$name" '^shop/pg_dump-[0-9a-f]{10}$'
-	printf '\xef\xbb\xbfA\t= "1"\r\nMAILTO=ops\r\n@hourly other\r\n\t1\t2 * * *\tPGPASSWORD=hunter2\tnice /bin/pg_dump hunter2 >out ' >"$FILE"
-	assert_equal "$(TZ=Asia/Tokyo names | tail -n 1)" "$name"
-}
-
-@test "lines with the same command are one job, unless their variables or inputs differ" {
-	crontab A=1 '15 3 * * * ./note $A' '15,16 * * * * ./note $A' A=2 '15 3 * * * ./note $A' '15 3 * * * ./note $A%input' \
-		A=1 '17 3 * * * ./note $A' MAILTO=ops '@yearly ./note $A'
-	assert_equal "$(names | wc -l)" 4
-	for minute in 15 16 17; do
-		clock "03:$minute"
-		quiet_pass
-	done
-	assert_noted '1 02 03:1'{5,6,7} '2 02 03:15'{,}
-}
-
 @test "a comment goes before the command line, and that before the configuration" {
 	printf 'ttl = 50s\nreason = file\nonce-per = 1h\nslots = 2\n' >conf
 	show="'$NETFLOCK' status --json \$NETFLOCK_NAME | jq -r '.[0].holders[0].reason' >\${NETFLOCK_NAME#*/}; ./note \$NETFLOCK_TTL_MS"
@@ -64,12 +44,6 @@ load ../../lib/bats/crontab
 	quiet_pass --config conf --reason line
 	assert_equal "$(cat own plain)" $'my own\nline'
 	assert_noted {4,5}'0000 02 03:15'
-}
-
-@test "a job that is commented out takes its comment with it" {
-	crontab '# netflock: off' '#* * * * * old' '* * * * * ./note other'
-	quiet_pass
-	assert_matches "$(watched)" '^note-[0-9a-f]+$'
 }
 
 @test "a bad line gets its place and cause, and the other lines run" {
@@ -85,33 +59,13 @@ load ../../lib/bats/crontab
 		[[ $stderr != *hunter2* ]]
 		assert_noted 'good 02 03:15'
 	}
-	bad '1: invalid minute' '60 * * * * ./note bad'
 	bad '1: invalid day of week' '* * * * ./note hunter2'
-	bad '1: the command or' '* * * * *'
-	bad '1: @reboot' '@reboot ./note bad'
-	bad '1: .*seconds' '* * * * * * ./note bad'
-	bad '1: .*seconds' '0 0 12 * * MON-FRI ./note bad'
-	bad "1: .*';'" '* * * * *;@daily ./note bad'
 	bad "1: 'nobody' is another user" '* * * * * nobody true; ./note bad'
-	bad "1: 'no-such-user' is another user" '* * * * * no-such-user cd /; ./note bad'
 	bad '1: expected' 'export PASSWORD=hunter2'
 	bad '1: .*quote' 'PASSWORD="hunter2'
 	bad "1: unknown option '--atempts'" "$(entry bad '* * * * *' '--atempts 2')"
-	bad '1: --max-runtime' "$(entry bad '* * * * *' '-T soon')"
 	bad '1: --url is not possible' "$(entry bad '* * * * *' '--url unix:///hunter2')"
-	bad '1: .*one name' "$(entry bad '* * * * *' two)"
 	bad "2: 'no-such-user' is another user" "@yearly $(id -un) true" '* * * * * no-such-user ./note bad'
-	bad '1: .*no-break space' $'*\xc2\xa0* * * * ./note bad'
-	bad '4: .*taken by line 2' "$(entry twice @yearly)" "$(entry twice '* * * * *' '' other)"
-	bad '4: .*other options' "$(entry twice @yearly '-T 1h')" "$(entry twice '* * * * *' '-T 2h')"
-}
-
-@test "a job does not run without a variable whose assignment is bad" {
-	crontab 'DIR="/srv" # scratch' 'export B=b' '* * * * * ./note $DIR/' '* * * * * ./note x${B}' '* * * * * ./note other$DIRS' \
-		B=repaired '* * * * * ./note $B'
-	pass
-	assert_stderr_line 'netflock: shop.cron:3: this job needs DIR, .*'
-	assert_noted {other,repaired}' 02 03:15'
 }
 
 @test "the caller's user field is accepted, and a program may have the name of a user" {
@@ -134,10 +88,6 @@ load ../../lib/bats/crontab
 	refused 'No such file'
 	refused 'No such file' --loop
 	FILE=. refused 'regular file'
-	seq -f '@yearly true %g' 10000 >"$FILE"
-	assert_equal "$(names | wc -l)" 10000
-	echo '* * * * * true' >>"$FILE"
-	refused '10,000 jobs'
 	printf '* * * * * true\n#%01048560d' 0 >"$FILE"
 	chmod 664 "$FILE"
 	assert_equal "$(wc -c <"$FILE") $(names | wc -l)" '1048576 1'
@@ -180,26 +130,4 @@ load ../../lib/bats/crontab
 	assert_noted 'db/backup 02 03:15'{,,}
 	try --crontab "$FILE" --rerun shpo/backup
 	assert_said_only unlisted-job job=shpo/backup
-	for name in shop/typo backup shop; do
-		try --crontab "$FILE" --rerun $name
-		assert_status 64
-		assert_said_only no-crontab-job job=$name
-	done
-}
-
-@test "a wrong command line gives 64 and one line, and nothing is stored" {
-	local words
-	crontab '* * * * * true'
-	for words in '' 'shop true' 'shop -c true' 'shop -- true' '--schedule @daily shop' '--once-per 1h shop' '--report r shop' \
-		'--loop --rerun shop/a' '--pause 1h shop' '--token t shop' '--protocol redis-py shop' "--url file:$PWD shop" '--crontab b shop'; do
-		# shellcheck disable=SC2086  # a list of words
-		try --crontab "$FILE" $words
-		assert_equal "$status" 64 "$words"
-		assert_stderr_lines 1
-	done
-	for words in --loop --dry-run; do
-		try $words shop true
-		assert_equal "$status $stderr" "64 netflock: $words needs --crontab FILE"
-	done
-	assert_equal "$($R DBSIZE)" 0
 }

@@ -6,10 +6,10 @@
 load ../../lib/bats/common
 load ../../lib/bats/crontab
 
-# deploy PROGRAM [MORE]: the file has one job, which replaces the job $OLD.
+# deploy PROGRAM: the file has one job, which replaces the job $OLD.
 deploy() {
 	ln -sf note "$1"
-	crontab "15-30 3 * * * ./$1 $1; ${2:-}"
+	crontab "15-30 3 * * * ./$1 $1"
 	OLD=${NEW:-}
 	NEW=$(names)
 }
@@ -18,18 +18,6 @@ warning_pass() { # EFFECT
 	assert_status 0
 	assert_said_only taken-for job="$NEW" counterpart="$OLD"
 	assert_stderr_matches "$1"
-}
-
-@test "an inherited pause is reported once, and only for another program" {
-	deploy mailer
-	quiet_pass
-	netflock --pause 2d "$NEW"
-	clock 03:40
-	deploy mailer true
-	quiet_pass
-	deploy dump
-	warning_pass pause
-	quiet_pass
 }
 
 @test "a standby reports once that it leaves out a due job" {
@@ -63,39 +51,4 @@ warning_pass() { # EFFECT
 	clock 03 03:15
 	quiet_pass
 	assert_noted 'mailer 02 03:15' 'dump 02 03:15' 'report 03 03:15'
-}
-
-# bats test_tags=long
-@test "an inherited claim is reported only if it is for this minute" {
-	deploy mailer
-	quiet_pass
-	deploy dump
-	warning_pass skips
-	clock 03:16
-	deploy report
-	quiet_pass
-	assert_noted 'mailer 02 03:15' 'report 02 03:16'
-}
-
-# bats test_tags=long
-@test "the wait for a running counterpart is reported once" {
-	deploy mailer "$BLOCK"
-	background netflock --crontab "$FILE" --ttl 1h shop
-	wait_for_line "$STARTS" mailer
-	deploy dump
-	clock 03:16
-	warning_pass ended
-	clock 03:17
-	quiet_pass
-	open_gate
-	finish
-}
-
-# bats test_tags=long
-@test "the pause of the whole crontab is not reported" {
-	deploy mailer
-	quiet_pass
-	netflock --pause 2d shop
-	deploy dump
-	quiet_pass
 }

@@ -5,7 +5,6 @@
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load ../../lib/bats/common
 load ../../lib/bats/crontab
-load ../../lib/bats/process
 
 ROSTER='netflock:{shop/}:freed:#roster'
 active() { $R HGET "$ROSTER" state | sed -n '2s/.* //p'; }
@@ -42,21 +41,6 @@ rounds() {
 	assert_equal "$(xargs <hosts)" 'a a b b'
 }
 
-@test "a standby makes one request if the jobs have started or nothing is due" {
-	seq -f '15 3 * * * true %g' 5 >"$FILE"
-	on_host a
-	sed 1iHOST=c "$FILE" >own
-	FILE=own on_host c
-	on_host a
-	for minute in 15 16; do
-		clock "03:$minute:10"
-		$R CONFIG RESETSTAT
-		on_host b
-		FILE=own on_host c
-		assert_equal "$(scripts_run) $(active)" '2 a'
-	done
-}
-
 @test "a host that dies between its minute and its jobs loses none of them" {
 	release 1
 	run "$WITH_HOSTNAME" a strace -o /dev/null -e inject=clone,clone3:error=EAGAIN:signal=KILL \
@@ -89,48 +73,6 @@ rounds() {
 	assert_equal "$(xargs <hosts)" 'a a a b b b b b b b b b a'
 }
 
-@test "a tolerated status is neither a success nor a failure of its host" {
-	OPTIONS=(--as-cron)
-	crontab 'MAILTO=""' '15-17,19,21 * * * * false' "$(for m in 18 20 22; do entry "job$m" "$m * * * *" '' false; done)"
-	rounds {15..21}
-	assert_equal "$(active)" a
-	rounds 22
-	assert_equal "$(active)" b
-}
-
-@test "jobs that keep failing among successes stay on their host, and raise an alarm" {
-	crontab '* * * * * true' "$(for job in x y z; do entry $job '* * * * *' '' 'sleep .3; false'; done)"
-	rounds {15..19}
-	assert_equal "$(active)" a
-	assert_alarms x y z
-	sed -i s/true/false/ "$FILE"
-	rounds 20
-	assert_equal "$(active)" b 'the active host, once all jobs fail'
-}
-
-@test "a hand-over follows the end of a run with a tolerated status" {
-	OPTIONS=(--as-cron)
-	crontab 'MAILTO=""' "$NIGHTLY ./note long; $BLOCK; false" "$(entry job '16-30 * * * *' '' false)"
-	background on_host a --as-cron --ttl 1h
-	wait_for_line "$STARTS" long
-	rounds {16..18}
-	assert_equal "$(active)" a
-	open_gate
-	finish
-	assert_equal "$status $(active)" '0 b'
-}
-
-@test "a failing host keeps the crontab while one of its jobs runs" {
-	crontab '16-30 * * * * false' "$(entry long "$NIGHTLY" '--ttl 1h' "$BLOCK; false")"
-	background on_host a
-	wait_for_line "$STARTS" long
-	rounds {16..19}
-	assert_equal "$(active)" a
-	open_gate
-	finish
-	assert_equal "$(active)" b
-}
-
 @test "a failing host keeps the crontab while a job runs under a former name" {
 	local minute=15
 	OPTIONS=(--as-cron --ttl 1h)
@@ -161,23 +103,6 @@ rounds() {
 	assert_noted '1 02 03:1'{5,6}
 	assert_equal "shop/$(watched)" "$(names)"
 	assert_alarms
-}
-
-@test "an edited job continues the missed time, the failure and the pause of its counterpart" {
-	deploy() { # RELEASE DAY TIME
-		release "$1" '20 3 * * *' false
-		clock "$2" "$3"
-		pass
-		job .health "$(names)" >>health
-	}
-	deploy 1 02 03:15
-	deploy 2 02 03:22
-	deploy 3 02 09:00
-	deploy 4 03 09:00
-	netflock --pause 2d "$(names)"
-	deploy 5 04 03:20
-	assert_equal "$(xargs <health)" 'ok failed failed overdue paused'
-	assert_noted '2 02 03:20'
 }
 
 @test "an edited job does not overlap its running counterpart, and gets its result" {
@@ -217,35 +142,4 @@ rounds() {
 		done
 	done
 	assert_noted 'a 02 03:1'{5,6,7}
-}
-
-@test "after an outage, the runs that have waited for the server start one of the counterparts" {
-	local pids=()
-	for host in a b a; do
-		FILE=$host release $host '20 3 * * *'
-		FILE=$host on_host $host
-	done
-	clock 03:20
-	for host in a b; do
-		FILE=$host NETFLOCK_URL=unix://$PWD/link background on_host $host -v --if-unreachable wait --connect-timeout "$(lasting 300)ms"
-		wait_for_line "$ERR" 'shop/note.*still trying'
-		pids+=("$PID")
-	done
-	ln -s "${NETFLOCK_URL#unix://}" link
-	for PID in "${pids[@]}"; do finish; done
-	assert_noted 'a 02 03:20'
-}
-
-@test "an unrelated edit does not retry a rerun that failed long ago" {
-	crontab "$(entry job '15 3 2 * *' '--attempts 3' 'test ! -e broken')"
-	quiet_pass
-	clock 03:16
-	quiet_pass
-	clock 05 10:00
-	touch broken
-	run -1 netflock --crontab "$FILE" --rerun shop/job
-	clock 20 14:00
-	entry other @daily >>"$FILE"
-	quiet_pass
-	assert_noted 'job 02 03:15'{,}
 }

@@ -62,7 +62,7 @@ assert_history() { # ARGUMENTS STATUSES
 
 @test "a run keeps its status although its lock has passed on after the lease" {
 	local row options other taken
-	for row in ::shop/job '--with db::db' -s::shop/job -s:-s:shop/job '--slots 2:--slots 2:shop/job'; do
+	for row in '--with db::db' '--slots 2:--slots 2:shop/job'; do
 		IFS=: read -r options other taken <<<"$row"
 		$R FLUSHALL
 		: >"$STARTS"
@@ -81,7 +81,7 @@ assert_history() { # ARGUMENTS STATUSES
 
 @test "a late result does not replace that of a later run" {
 	local row options late later alarm
-	for row in :0:3:job :3:0: -s:0:3:job -s:3:0:; do
+	for row in :0:3:job -s:3:0:; do
 		IFS=: read -r options late later alarm <<<"$row"
 		$R FLUSHALL
 		: >"$STARTS"

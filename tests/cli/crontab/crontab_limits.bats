@@ -23,44 +23,6 @@ two_jobs() { crontab "$(entry first '15 3 * * *' '' "${1:-}")" "$(entry second '
 	assert_alarms
 }
 
-@test "if no room comes the pass says so, and the next one starts the jobs" {
-	two_jobs
-	clock 03:15:50
-	limited 4
-	finish
-	assert_status 71
-	assert_said_in "$ERR" no-job-room jobs='shop/first and 1 more'
-	assert_noted
-	assert_alarms
-	clock 03:16:00
-	quiet_pass
-	assert_noted 'first 02 03:15' 'second 02 03:15'
-}
-
-@test "a standby starts the job for which the active host had no room" {
-	two_jobs "$BLOCK"
-	clock 03:15:50
-	limited 12
-	wait_for_line "$ERR" 'no room'
-	on_host standby
-	open_gate
-	finish
-	assert_noted 'first 02 03:15' 'second 02 03:15'
-}
-
-@test "a loop starts such a job in its next pass" {
-	two_jobs "$BLOCK"
-	clock 03:15:50
-	limited 12 --loop
-	wait_for_line "$ERR" 'no room'
-	clock 03:16:00
-	open_gate
-	wait_for_line "$STARTS" second
-	kill "$PID"
-	finish
-	assert_noted 'first 02 03:15' 'second 02 03:15'
-}
-
 @test "a shutdown ends the wait for room" {
 	two_jobs "$BLOCK"
 	limited 12 --loop

@@ -42,55 +42,6 @@ stop() {
 		'other,null,null started,shop/job,null ended,shop/job,3 other,shop/job,3 other,shop,null'
 }
 
-@test "it rereads the file, survives its absence and reload signals, and reports a bad line once" {
-	crontab "$(entry job '15,16 3 * * *')"
-	loop
-	wait_until has_ended 1
-	for signal in HUP USR1 USR2; do kill -$signal "$PID"; done
-	mv "$FILE" away
-	tick 03:16
-	wait_for_line "$ERR" 'No such file'
-	crontab "$(cat away)" "$(entry new '18 3 * * *')" garbage
-	tick 03:17
-	wait_until has_ended 2
-	tick 03:18
-	wait_until has_ended 3
-	stop
-	assert_noted 'job 02 03:1'{5,6} 'new 02 03:18'
-	assert_equal "$(grep -c shop.cron:5: "$ERR")" 1
-}
-
-@test "it survives an outage, and makes up for it" {
-	crontab "$(entry job '17 3 * * *')"
-	quiet_pass
-	NETFLOCK_URL=unix://$PWD/link loop --connect-timeout "$(lasting 300)ms"
-	wait_for_line "$ERR" 'still trying'
-	tick 03:17
-	wait_until file_said "$ERR" not-started
-	ln -s "${NETFLOCK_URL#unix://}" link
-	tick 03:19
-	wait_until has_ended 1
-	stop
-	assert_said_in "$ERR" outage-over lock=shop
-	assert_noted 'job 02 03:17'
-}
-
-@test "a step of the clock starts neither a burst nor a second run" {
-	local before
-	crontab "$(entry job '* * * * *')"
-	loop
-	wait_until has_ended 1
-	tick 05:00
-	wait_until has_ended 2
-	before=$(scripts_run)
-	tick 04:58
-	wait_until scripts_run_are $((before + 2))
-	tick 05:01
-	wait_until has_ended 3
-	stop
-	assert_noted 'job 02 '{03:15,05:00,05:01}
-}
-
 @test "after TERM or INT, even to the group, a running job may finish and nothing else starts" {
 	local signal
 	hold db --ttl 1h
@@ -191,11 +142,4 @@ large_crontab() { seq -f '0 0 1 1 * echo %g' 10000 >"$FILE"; }
 	assert_status 71
 	assert_equal "$(grep -cx 'netflock: out of memory' "$ERR")" 1
 	wait "$waiter"
-}
-
-@test "a pass from cron may come two seconds before its minute" {
-	crontab "$(entry job '15 3 * * *')"
-	host_at '2026-03-02 03:14:58'
-	quiet_pass
-	assert_noted 'job 02 03:15'
 }

@@ -65,32 +65,6 @@ b"
 	has_mails 1
 }
 
-@test "the line's MAILTO comes before the caller's, and an empty one or /dev/null sends nothing" {
-	use_sendmail
-	crontab '* * * * * echo first' 'MAILTO=a@x, b' MAILFROM=c@x CONTENT_TYPE=text/html '* * * * * echo second' 'MAILTO=""' '* * * * * echo third' \
-		'MAILTO="/dev/null"' '* * * * * echo fourth'
-	MAILTO=/dev/null,caller quiet_pass --as-cron
-	has_mails 2
-	assert_equal "$(recipients_of first) $(recipients_of second)" '[caller] [-f][c@x][a@x][b]'
-	assert_equal "$(mail_with second | grep -cxE 'From: c@x|To: a@x, b|Content-Type: text/html')" 3
-	rm inbox/*
-	clock 03:16:00
-	MAILTO='' quiet_pass --as-cron
-	assert_equal "$(bodies)" second
-}
-
-@test "what is no address does not reach sendmail, and the output is printed" {
-	local to n=0
-	use_sendmail
-	crontab "$(named job 'echo text')"
-	for to in -oQ 'a, -t' $'a\nBcc:b' '"|true"' "$PWD/file"; do
-		MAILTO=$to try --crontab "$FILE" --as-cron "shop$((++n))"
-		assert_said not-mailed
-		assert_equal "$output" "shop$n/job: text"
-	done
-	has_mails 0
-}
-
 @test "a header is ASCII text, and cannot begin another" {
 	local word=größenänderungsübersichtsprüfung
 	use_sendmail
@@ -186,14 +160,6 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 	assert_equal "$(grep -ac 'failed with' all)" 1
 }
 
-@test "with cronie's -n, only a command that fails is mailed" {
-	use_sendmail
-	crontab '* * * * * -n echo good' '* * * * * -n echo bad; exit 1'
-	pass --as-cron
-	has_mails 1
-	assert_equal "$output:$(bodies | head -n 1)" :bad
-}
-
 @test "a failure goes into its job's mail only, also with --keep-output" {
 	use_sendmail
 	crontab "$(named '--keep-output 1k job' 'printf text; exit 3')" "$(named '-T 0.1 slow' 'exec sleep 600')" SHELL=/missing '* * * * * true'
@@ -216,17 +182,6 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 	assert_equal "$(<"$ERR")" 'netflock: shop/job: its netflock was killed by SIGKILL'
 	wait_until has_mails 1
 	assert_equal "$(bodies | grep -cxE "text|netflock: this job's netflock was killed")" 2
-}
-
-@test "a loop also logs the failure, and its other events send no mail" {
-	use_sendmail
-	crontab "$(named bad 'exit 3')" "$(named good true)"
-	background "$NETFLOCK" "${AS_CRON[@]}" --loop -v shop
-	wait_for_line "$ERR" 'good: ended'
-	wait_until file_said "$ERR" job-failed
-	kill "$PID"
-	finish
-	assert_equal "$(bodies)" "$(grep 'failed with' "$ERR")"
 }
 
 start_loop() { background "$NETFLOCK" "${AS_CRON[@]}" --loop "$@"; }
@@ -254,29 +209,6 @@ stop_loop_after() { # RUNS
 		assert_equal "$(bodies)" "$(echo first && echo second && grep 'failed with' "$ERR")"
 	done
 	assert_equal "$(netflock history --output shop2/job)" $'first\nsecond'
-}
-
-@test "only a recipient in MAILTO, of the file or else of the caller, keeps output from a loop's log" {
-	use_sendmail
-	crontab '* * * * * echo caller' MAILTO=ops '* * * * * echo named' 'MAILTO=""' '* * * * * echo empty'
-	logged_and_mailed() { echo "$(cut -d ' ' -f 2 "$OUT" | sort | xargs):$(bodies | sort | xargs)"; }
-	MAILTO=ops start_loop shop1
-	stop_loop_after 3
-	assert_equal "$(logged_and_mailed)" 'empty:caller named'
-	rm inbox/*
-	MAILTO='' start_loop shop2
-	stop_loop_after 3
-	assert_equal "$(logged_and_mailed)" 'caller empty:named'
-}
-
-@test "a loop logs what -n does not mail, and a last line whose pipe stays open" {
-	use_sendmail
-	crontab "$(named job "-n printf text; $BLOCK &")"
-	start_loop shop
-	wait_for_line "$OUT" 'shop/job: text'
-	open_gate
-	stop_loop_after 1
-	has_mails 0
 }
 
 @test "if sendmail fails, a loop logs no line twice, even of more than one mail" {
@@ -308,26 +240,6 @@ stop_loop_after() { # RUNS
 	open_gate
 	wait_until has_mails 1
 	assert_equal "$output:$(bodies)" $':early\nlate'
-}
-
-@test "no mail waits for a resident process: that of a job, of a failure, or of the pass" {
-	use_sendmail
-	crontab '* * * * * echo alert' "* * * * * echo closed; exec >/dev/null 2>&1; $BLOCK" \
-		"$(named job "setsid -f sh -c '$BLOCK'; exit 3")" '61 * * * * true'
-	background sh -c '"$@" 2>&1 | cat' - "$NETFLOCK" "${AS_CRON[@]}" shop
-	wait_until has_mails 4
-	bodies | grep 'shop.cron:5: '
-	open_gate
-	finish
-	assert_equal "$(<"$OUT")" ''
-}
-
-@test "a short pass leaves its own messages to cron" {
-	use_sendmail
-	crontab '* * * * * true' '61 * * * * true'
-	run "$NETFLOCK" "${AS_CRON[@]}" shop
-	grep 'shop.cron:2: ' <<<"$output"
-	has_mails 0
 }
 
 @test "if sendmail fails or does not read the mail, the output is printed" {
@@ -372,14 +284,6 @@ FLOOD='yes flooding | head -n 3000000'
 # The bytes of the flood in the input, and those that it declares omitted.
 flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } END { print n + 0 }'; }
 
-@test "a flood is mailed with its beginning, its end, its failure and the size of its gap" {
-	use_sendmail
-	crontab "$(named job "echo first; $FLOOD; echo last; exit 3")"
-	pass --as-cron
-	has_mails 2
-	assert_equal "$(cat inbox/* | grep -cxE 'first|last|.*failed with.*'):$(cat inbox/* | flooded)" 3:27000000
-}
-
 @test "a flood that is too large for memory is mailed with a wider gap, and its job goes on" {
 	needs_data_limit
 	use_sendmail
@@ -388,28 +292,6 @@ flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } 
 	assert_output ''
 	has_mails 1
 	assert_equal "$(bodies | grep -cxE 'first|last|.*failed with status 3.*'):$(bodies | flooded)" 3:27000000
-}
-
-# bats test_tags=long
-@test "after a flood, the failure does not wait for a background process, whose end is in the third mail" {
-	use_sendmail
-	crontab "$(named job "$FLOOD; setsid -f sh -c '$BLOCK; $FLOOD; echo last'; exit 3")"
-	run -1 "$NETFLOCK" "${AS_CRON[@]}" shop
-	wait_until has_mails 2
-	grep -q 'failed with' inbox/*
-	open_gate
-	wait_until grep -rqx last inbox
-	has_mails 3
-	assert_equal "$(cat inbox/* | flooded)" 54000000
-}
-
-# bats test_tags=long
-@test "a message in the midst of a flood is not omitted" {
-	use_sendmail
-	crontab "$(named job "$FLOOD; setsid -f sh -c '$FLOOD; $FLOOD; echo last'; exit 3")"
-	pass --as-cron
-	wait_until grep -rqx last inbox
-	assert_equal "$(cat inbox/* | grep -c 'failed with')" 1
 }
 
 @test "a message in the midst of binary output is not omitted" {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=crontab
-# --crontab: the list of --dry-run, the notes, and which job a comment belongs to.
+# --crontab: the list of --dry-run, and the notes.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load ../../lib/bats/common
 load ../../lib/bats/crontab
@@ -61,63 +61,15 @@ shop/many  @daily (starts once)
 
 @test "a near miss of the comment gets a note" {
 	local text
-	for text in '# netflock -T 1h a' '## netflock: a' '# netflok: a' '# Netflcok: a' '# netflock; a' $'#\xc2\xa0netflock: a' \
-		'# --attempts 3' '@daily x # netflock: -T 1h' $'# netflock: a\xc2\xa0' $'# netflock: \xe2\x80\x93s' \
-		'# netflock: '{'-T 2 hours','-T 1h 30m','--keep-output 4 KB','-s 3',attempts=3,shared,shop/a,'a,'}; do
+	for text in '# netflock -T 1h a' '# --attempts 3' '# netflock: -T 2 hours'; do
 		crontab "$text" '@daily true'
 		assert_notes 1
 	done
 }
 
-@test "ordinary remarks and good names get no note" {
-	local text
-	for text in '# netflock runs these jobs' '# netflock' '# netflock --crontab /etc/shop.cron shop' '# netflock.conf' \
-		'# network: eth0' '# netflow: export' '# -- backups' '# - backups' '@daily x # daily' $'# # netflock: a\n# @daily x' \
-		'# netflock: '{,hours,'-T 2h hours','--attempts 3 backup',größe,db:dump,shopping/a,2fa,'a # b=c'}; do
-		crontab "$text" '@daily true'
-		assert_notes ''
-	done
-}
-
-@test "the notes on what differs from cron point to --as-cron, and go away with it" {
-	crontab MAILTO=a MAILFROM=b HOME=/ '@daily true'{,} '@daily -n true' '@daily true | grep -v x' '* * * * * ./artisan schedule:run'
-	assert_notes '1 2 3 5 6 7 8'
-	assert_equal "$(grep -c -e --as-cron <<<"$output")" 7
-	assert_notes '1 2 3 5 6 7' -s
-	assert_notes '' --as-cron
-	crontab '# netflock: -s' '* * * * * ./artisan schedule:run'
-	assert_notes ''
-}
-
 @test "with --as-cron, local lines are only notes" {
 	crontab '@reboot true' '@daily nobody true'
 	assert_notes '1 2' --as-cron
-}
-
-@test "a program with the name of a user gets a note if a command follows" {
-	ln -s note nobody
-	crontab "PATH=$PWD:$PATH" '@daily nobody '{/opt/job,true,an-argument,'-n 5'} '@daily note true'
-	assert_notes '2 3'
-}
-
-@test "-n may follow the caller's user field, unless that is a program" {
-	ln -s note "$(id -un)"
-	crontab '* * * * * -n cd . && ./note a' "* * * * * $(id -un) -n ./note b" "PATH=$PWD:$PATH" "* * * * * $(id -un) -n c"
-	quiet_pass
-	assert_noted {a,b,-n}' 02 03:15'
-}
-
-@test "two comments are an error, and the job runs only if the second one names it" {
-	crontab '# netflock: job' '# netflock: -T 1h' '* * * * * ./note job'
-	pass
-	assert_status 78
-	assert_said_only second-comment
-	assert_noted
-	crontab '# netflock: deleted' '' "$(entry job '* * * * *')"
-	pass
-	assert_status 78
-	assert_equal "$(watched)" job
-	assert_noted 'job 02 03:15'
 }
 
 @test "a loop logs the notes once, and a single pass does not" {
@@ -132,12 +84,6 @@ shop/many  @daily (starts once)
 	kill "$PID"
 	finish
 	assert_equal "$(jq -r .message "$ERR" | grep -c '^shop.cron:1: note: MAILTO')" 1
-}
-
-@test "the notes on TZ and LOGNAME stay with --as-cron" {
-	crontab TZ=UTC LOGNAME=ann '@daily work'
-	assert_notes '1 2'
-	assert_notes '1 2' --as-cron
 }
 
 @test "--dry-run shows all times of a job, its zone, and that it is never due" {

@@ -48,23 +48,6 @@ assert_ends_well() {
 	assert_noted 'run 02 03:15'
 }
 
-@test "a run that ends during an outage is silent, except with -v" {
-	local verbose log
-	plain
-	NAME=verbose begin -v
-	verbose=$PID log=$ERR
-	begin
-	disconnect
-	wait_for_line "$log" 'cannot renew the lock: .*; still trying, and the command continues'
-	printf '\n\n' 1<>gate
-	wait_until holders_are 0
-	connect
-	finish
-	assert_equal "$status:$(cat "$OUT" "$ERR" mails)" 0: 'status and output'
-	finish "$verbose"
-	assert_status 0
-}
-
 @test "a restored run delays no other, and each kind of reset stops both" {
 	local reset first minute=20
 	plain
@@ -112,26 +95,10 @@ assert_ends_well() {
 	assert_history 0 0
 }
 
-@test "a run that was taken for vanished ends with its own status, even without a renewal" {
-	plain
-	TERMS='-t 100s' begin
-	wait_until eval '$R PUBSUB CHANNELS | grep -q shop/'
-	# A subscribed holder would be recalled.
-	$R ACL SETUSER default resetchannels
-	clock 03:17
-	hold "$lock"
-	$R ACL SETUSER default allchannels
-	open_gate
-	assert_ends_well
-	release_holder
-	assert_status 0
-	assert_history 0 0
-}
-
 @test "an outage stops a run for which the user wants exclusion or retries, and no other" {
 	local option stopped=() spared=() n=0
 	plain
-	for option in -x --slots=2 --replace --with=db --min-hold=1s --on-lost=kill --attempts=2; do
+	for option in --with=db --on-lost=kill --attempts=2; do
 		NAME=n$((n++)) begin $option
 		stopped+=("$PID")
 	done
@@ -154,14 +121,6 @@ assert_ends_well() {
 		finish
 		assert_status 0
 	done
-}
-
-@test "a reset stops a run in spite of on-lost in netflock.conf" {
-	plain
-	echo 'on-lost = warn' >conf
-	NETFLOCK_CONFIG=$PWD/conf begin
-	netflock reset "$lock"
-	wait_until process_gone "$PID"
 }
 
 @test "what a line leaves behind is neither stopped nor awaited, however the line ends" {

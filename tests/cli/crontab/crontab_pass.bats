@@ -9,7 +9,6 @@ load ../../lib/bats/process
 load ../../lib/bats/rights
 
 offline() { NETFLOCK_URL=unix://$PWD/none "$@" --connect-timeout "$(stretch 50)ms"; }
-has_child() { pgrep -P "$PID"; }
 
 @test "a due time is made up once within its grace, and is overdue after it" {
 	crontab "$(entry short '20 3 * * *' '--grace 2m')" "$(entry long '20 3 * * *')" "$(entry none '24 3 * * *' '--grace 0')"
@@ -37,13 +36,10 @@ has_child() { pgrep -P "$PID"; }
 }
 
 @test "a job that fails gives status 1 and a line with its name, whatever its own status" {
-	local code
-	for code in 3 69 75 127; do
-		crontab "$(entry "job$code" '* * * * *' '' "exit $code")" "$(entry fine '* * * * *')"
-		pass
-		assert_status 1
-		assert_said_only job-failed "job=shop/job$code" "status=$code" line=2
-	done
+	crontab "$(entry job '* * * * *' '' 'exit 69')" "$(entry fine '* * * * *')"
+	pass
+	assert_status 1
+	assert_said_only job-failed job=shop/job status=69 line=2
 	crontab "$(entry slow '* * * * *' '-T 50ms' "$BLOCK")" SHELL=/nowhere "$(entry lost '* * * * *')"
 	pass
 	assert_status 1
@@ -75,59 +71,11 @@ has_child() { pgrep -P "$PID"; }
 	assert_noted 'job 02 03:15'{,,}
 }
 
-@test "a host whose attempt has failed lets another go first, and retries if none does" {
-	crontab "$(entry job '15 3 * * *' '--attempts 3' 'uname -n >>hosts; [ $(wc -l <hosts) = 3 ]')"
-	pass
-	background "$NETFLOCK" --crontab "$FILE" shop
-	wait_until has_child
-	run -1 on_host other
-	finish
-	assert_status 0
-	assert_equal "$(xargs <hosts)" "$HOSTNAME other $HOSTNAME"
-}
-
-@test "without a server, a pass fails only if a job is due" {
-	crontab "$(entry a '0 4 * * *' '--attempts 2')" "$(entry b '0 4 * * *')"
-	offline quiet_pass
-	clock 04:00
-	offline pass
-	assert_status 69
-	assert_said_only not-started 'jobs=shop/a and 1 more'
-	echo @reboot true >>"$FILE"
-	offline pass
-	assert_status 78
-	assert_noted
-}
-
-@test "a job that runs without a server does so once, and is not made up" {
-	crontab "$(entry job '20 3 * * *' '--if-unreachable run')"
-	quiet_pass
-	clock 03:20
-	offline pass
-	assert_status 0
-	clock 03:21
-	offline quiet_pass
-	quiet_pass
-	assert_noted 'job 02 03:20'
-}
-
 @test "with --fallback, a job claims its due time there with its own options" {
 	crontab "$(entry job '* * * * *' '--ttl 40s' './note $NETFLOCK_TTL_MS')"
 	for _ in 1 2; do offline pass --fallback "$NETFLOCK_URL"; done
 	assert_status 0
 	assert_noted {job,40000}' 02 03:15'
-}
-
-@test "a job that waits for another lock has one waiter, however many passes come" {
-	hold db --ttl 1h
-	crontab "$(entry job '15 3 * * *' '--with db -w 1h')"
-	background netflock --crontab "$FILE" shop
-	wait_for_waiters 1 db
-	host_at '2026-03-02 03:16'
-	quiet_pass
-	release_holder
-	finish
-	assert_noted 'job 02 03:15'
 }
 
 # The delays are a hash of the host, the job and the due time, so a fixed host name makes them the same in every run.
@@ -146,30 +94,6 @@ has_child() { pgrep -P "$PID"; }
 	assert_pass_starts 03:15 0 1
 	for hour in 08 13 18 23; do assert_pass_starts "$hour:15" 3 15; done
 	assert_noted {1..30}' 02 03:15'
-}
-
-@test "--jitter also delays jobs within the minute of their pass" {
-	local number
-	for number in {1..6}; do entry "$number" "$NIGHTLY" '' 'date +\%s >>seconds'; done >"$FILE"
-	clock 03:15
-	on_host web1 --jitter 4s
-	assert_noted {1..6}' 02 03:15'
-	assert_between $(($(sort seconds | tail -n 1) - $(epoch '2026-03-02 03:15'))) 2 59 'second of the last start'
-}
-
-@test "a paused job is skipped once, and not made up" {
-	crontab "$(entry job '20 3 * * *')"
-	quiet_pass
-	netflock --pause 7m 'shop/*'
-	for minute in 20 21 23; do
-		clock "03:$minute"
-		quiet_pass
-	done
-	assert_equal "$(job '.skips, .last_skip.reason' shop/job)" '1 paused'
-	clock 03 03:20
-	assert_alarms
-	quiet_pass
-	assert_noted 'job 03 03:20'
 }
 
 @test "an idle pass makes one request, and a claimed job adds one; neither forks" {

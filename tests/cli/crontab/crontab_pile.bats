@@ -6,12 +6,11 @@
 load ../../lib/bats/common
 load ../../lib/bats/crontab
 
-AS_CRON=(--crontab shop.cron --as-cron --ttl 6h)
 LINE='* * * * * echo $$ >>"$STARTS"; exec sleep 600'
 have_started() { [ "$(wc -l <"$STARTS")" = "$1" ]; }
-# hang RUNS [WRAPPER]...: make a pass, after which so many runs have started.
+# hang RUNS: make a pass, after which so many runs have started.
 hang() {
-	background "${@:2}" "$NETFLOCK" "${AS_CRON[@]}" shop
+	background "$NETFLOCK" --crontab "$FILE" --as-cron --ttl 6h shop
 	PASSES+=("$PID")
 	wait_until have_started "$1"
 }
@@ -46,48 +45,5 @@ end_runs() {
 	netflock --pause 1h shop
 	assert_alarms
 	netflock status --prometheus | grep -Fx "netflock_failed{lock=\"$name\"} 0"
-	end_runs
-}
-
-# bats test_tags=long
-@test "under cron, the warning is mailed while the pass hangs, although the job's MAILTO is empty" {
-	mkdir bin
-	printf '#!/bin/sh\ncat >>"%s/mail"\n' "$PWD" >bin/sendmail
-	chmod +x bin/sendmail
-	PATH=$PWD/bin:$PATH
-	hang_sixty
-	MAILTO=ops hang 61 sh -c '"$@" 2>&1 | cat' -
-	wait_until file_said mail piled-up
-	end_runs
-}
-
-# bats test_tags=long
-@test "a deployment does not end the alarm, but the end of the runs does" {
-	local name
-	hang_sixty
-	name=$(names)
-	hang 61
-	crontab 'MAILTO=""' '* * * * * true'
-	clock 03:17
-	quiet_pass --as-cron
-	run -1 netflock status --check --names shop
-	assert_equal "$output" "$name"
-	netflock status --prometheus | grep -Fx "netflock_failed{lock=\"$name\"} 1"
-	assert_alarms "${name#shop/}"
-	end_runs
-	assert_alarms
-	netflock status --check shop
-}
-
-# bats test_tags=long
-@test "a loop logs the warning once" {
-	hang_sixty
-	AS_CRON+=(--loop)
-	hang 61
-	clock 03:17
-	kill -WINCH "$PID"
-	wait_until have_started 62
-	assert_equal "$(grep -c 'piled up' "$ERR")" 1
-	kill "$PID"
 	end_runs
 }

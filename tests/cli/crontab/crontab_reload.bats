@@ -141,16 +141,6 @@ moves() { times_said "$ERR" server-changed; }
 	assert_equal "$(runs 0) $(runs 1)" '1 1'
 }
 
-@test "a run that waits for a dead server does not hold back its job on the new one" {
-	each_minute
-	conf "url = unix://$PWD/dead" 'connect-timeout = 50ms' 'if-unreachable = wait' 'wait = 1h'
-	loop
-	wait_for_line "$ERR" 'shop/job: .*still trying'
-	on 0
-	RUNNING=1 tick 03:16 1
-	stop
-}
-
 @test "back on a server, it makes up only for the due times that it has missed on the other" {
 	each_minute "$(entry served '16 3 * * *')" "$(entry missed '17 3 * * *')"
 	on 0

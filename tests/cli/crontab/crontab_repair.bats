@@ -106,6 +106,7 @@ attempts_left() { job '.attempts_left // 0' "$1"; }
 	run -1 netflock --crontab "$FILE" --rerun shop/job
 	assert_equal "$(attempts_left shop/job)" 0
 	clock 12:01
+	entry other @daily >>"$FILE" # an edit does not reopen the due time
 	quiet_pass
 	assert_noted 'job 02 03:15'{,}
 }

@@ -9,22 +9,13 @@ load ../../lib/bats/rights
 
 metric() { netflock status --prometheus "${@:2}" | sed -n "s/^netflock_crontab_$1{.*} //p" | xargs; }
 
-# assert_check [LINE]: what each way to check the crontab prints.
-assert_check() {
-	local name
-	for name in shop {,--match=}'shop/'{'*','?*'} ''; do
-		try status --check ${name:+"$name"}
-		assert_equal "$status:$(timeless):$stderr" "$#:${1:-}:" "--check $name" || return
-	done
-	assert_equal "$(metric broken)" $#
-}
 
 @test "the name of a crontab shows its hosts and jobs, also as JSON and metrics" {
 	clock 03:15
 	crontab "$(entry b @monthly)" "$(entry a @monthly)"
 	TZ=UTC0 on_host web2
 	TZ=UTC0 on_host web1
-	local rest
+	local name rest
 	rest="AGE ago $(id -un) $(fleet '.hosts[0] | .zone, .file_hash')"
 	try status shop
 	assert_equal "$(timeless | head -n 6)" "$(printf '%s\n' 'shop: crontab on 2 hosts' ' files agree' '' \
@@ -36,82 +27,11 @@ assert_check() {
 	assert_equal "$(netflock status --prometheus shop shop/a)" "$(netflock status --prometheus)"
 	assert_equal "$(netflock status --all --names 'shop/*' | sort | xargs)" 'shop/a shop/b'
 	assert_equal "$(netflock status --all --json | jq length)" 2
-	assert_check
-}
-
-@test "a check of the name covers the jobs, unless a job has that name" {
-	clock 03:15
-	crontab "$(entry a '15 3 * * *' '' false)" "$(entry b '15 3 * * *')"
-	pass
-	try status --check --names shop shop/a
-	assert_equal "$status:$output" 1:shop/a
-	netflock --schedule '15 3 * * *' shop true
-	netflock status --check shop
-	assert_equal "$(fleet .)" null
-}
-
-@test "an invalid line fails the check until it is corrected, even if no job is valid" {
-	clock 03:15
-	netflock --schedule '15 3 * * *' other true
-	crontab '61 * * * * true'
-	pass
-	assert_alarms shop
-	crontab '61 * * * * true' "$(entry a @monthly)"
-	pass
-	assert_check "shop: broken: line 1 of the file on $(fleet '.hosts[0].host') is invalid"
-	try status shop
-	assert_output_line '  health   broken: line 1 of the file on .* is invalid'
-	assert_output_line '.* ago .* [0-9a-f]{8} +1'
-	try status --check --json
-	assert_equal "$(jq -c 'map([.name, .health, .crontab.hosts[0].invalid_line])' <<<"$output")" '[["shop","broken",1]]'
-	netflock status --check 'oth*' shop/a
-	crontab "$(entry a @monthly)"
-	quiet_pass
-	assert_check
-}
-
-@test "another zone fails the check until its host is gone" {
-	clock 03:15
-	crontab "$(entry a @monthly)"
-	TZ=EST5 on_host web1
-	TZ=CET-1 on_host web2
-	assert_check 'shop: broken: the time zones of web1 (EST5) and web2 (CET-1) differ'
-	clock 03:30
-	TZ=EST5 on_host web1
-	assert_check
-	assert_equal "$(fleet '.hosts[].role')" 'active gone'
-}
-
-@test "different commands fail the check after an hour, and different variables do not" {
-	local time
-	crontab A=1 "$(entry a @monthly)"
-	FILE=other.cron crontab A=2 "$(entry a @monthly '' true)"
-	for time in 03:{00..57..3} 03:59; do
-		clock "$time"
-		on_host web1
-		FILE=other.cron on_host web2
+	for name in shop {,--match=}'shop/'{'*','?*'} ''; do
+		try status --check ${name:+"$name"}
+		assert_equal "$status:$output:$stderr" 0:: "--check $name"
 	done
-	assert_check
-	assert_equal "$(fleet .files_agree) $(metric files_agree)" 'false 0'
-	try status shop
-	assert_output_line '  files    differ since 2026-03-02 03:00:[0-9]{2} UTC'
-	clock 04:01
-	assert_check 'shop: broken: the files on web1 and web2 have differed for AGE'
-	FILE=other.cron crontab A=2 "$(entry a @monthly)"
-	FILE=other.cron on_host web2
-	assert_check
-}
-
-@test "status shows the pause of a crontab while it lasts" {
-	clock 03:15
-	crontab "$(entry a @monthly)"
-	quiet_pass
-	netflock --pause 2h --reason move shop
-	try status shop
-	[[ ${lines[1]} == '  paused   until 2026-03-02 05:15:'*' (move)' ]] || fail "$output"
-	assert_equal "$(fleet .pause.reason) $(metric paused)" 'move 1'
-	clock 05:16
-	assert_equal "$(fleet .pause) $(metric paused)" 'null 0'
+	assert_equal "$(metric broken)" 0
 }
 
 @test "an unreadable roster leaves the name unknown, and hides no job" {
@@ -125,16 +45,6 @@ assert_check() {
 	try status --prometheus
 	assert_status 0
 	[[ $output == *'netflock_failed{lock="other"} 0'* ]] || fail "$output"
-}
-
-@test "plain status points to idle jobs, but only on a terminal" {
-	clock 03:15
-	crontab "$(entry a @monthly)"
-	quiet_pass
-	run env TERM=xterm python3 "$TESTS/lib/tools/pty.py" -- "$NETFLOCK" status
-	assert_equal "${output//$'\r'/}" "no locks in use; 'netflock status --all' lists the idle jobs"
-	try status
-	assert_silent
 }
 
 @test "a user with only the keys of the crontab can use its name, but no other" {

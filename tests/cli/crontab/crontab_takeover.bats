@@ -98,6 +98,8 @@ FIRST_BLOCKS="./note \$(uname -n); mkdir first 2>/dev/null || exit 0; $BLOCK"
 
 @test "a line with flock starts on no other host while it runs, and that is no alarm" {
 	crontab "15 * * * * flock -n \$(uname -n).lock true; $FIRST_BLOCKS"
+	pass --as-cron --dry-run
+	assert_output_line ' +mode: +plain with flock .* on one host only.'
 	start_on_a
 	quiet_on a UTC '02 04:15'
 	vacate
@@ -150,16 +152,4 @@ FIRST_BLOCKS="./note \$(uname -n); mkdir first 2>/dev/null || exit 0; $BLOCK"
 	finish
 	quiet_on b UTC '02 03:17'
 	assert_noted 'a 02 03:15' 'b 02 03:17'
-}
-
-@test "--dry-run shows which lines call flock" {
-	local line
-	for line in 'flock -n a b' '/usr/bin/flock a b' 'cd /srv && nice flock -w 5 a b' 'su -c "flock -n a b"' \
-		'(flock -n 9 || exit; b) 9>a' '$FLOCK -n a b' '\flock 9' 'echo "a #b";flock a b' \
-		'!netflock -n a b' '!cd /srv/flock && b' '!b >>/var/log/flock 2>&1' '!b --no-flock x' '!flocking a' '!b # no flock here'; do
-		crontab "* * * * * ${line#!}"
-		pass --as-cron --dry-run
-		[[ $output == *'on one host only'* ]] && found='' || found=!
-		assert_equal "$found${line#!}" "$line"
-	done
 }

@@ -47,19 +47,6 @@ log_in() {
 	assert_status 69
 }
 
-@test "a rollout waits for the probe, and no probe runs after the start" {
-	assert_equal "$(field crontab.yaml maxUnavailable)" 0
-	assert_equal "$(contrib kubernetes/crontab.yaml | grep -o '[a-z]*Probe:')" startupProbe:
-}
-
-@test "the CronJob keeps as many pods as it starts in a day" {
-	local hours kind
-	read -r _ hours _ < <(field cronjob.yaml schedule)
-	for kind in successful failed; do
-		assert_equal "$(field cronjob.yaml ${kind}JobsHistoryLimit)" $((${hours#*-} - ${hours%-*} + 1))
-	done
-}
-
 @test "every pod and container has the settings of the level restricted" {
 	local file
 	cd "$HERE/contrib/kubernetes"

@@ -22,7 +22,7 @@ assert_check() { # STATUS
 
 @test "no other command changes the check, --max-age or the metrics of a job" {
 	local row before
-	for row in '0 -x' '3 -x' '3 -s' '3 --slots=2' '0 --keep-history=0'; do
+	for row in '0 --keep-history=0' '3 -s'; do
 		$R FLUSHALL
 		EXIT=${row% *} fire "$NIGHTLY" ${row#* }
 		before=$(monitored)

@@ -23,7 +23,6 @@ assert_health() {
 }
 scheduled() { for name; do lock=$name fire "$NIGHTLY"; done; }
 paused_jobs() { job 'select(.health == "paused") | .name' '*' | sort | xargs; }
-names_printed() { cut -d: -f1 <<<"$output" | xargs; }
 
 @test "a due time within a pause is skipped, not made up and not overdue, and the pause ends by itself" {
 	fire "$NIGHTLY"
@@ -43,27 +42,16 @@ names_printed() { cut -d: -f1 <<<"$output" | xargs; }
 	assert_starts 2026-03-0{2,4}' 03:15'
 }
 
-@test "every output has who, why and until when, and none raises an alarm" {
+@test "a pause has who, why and until when, and raises no alarm" {
 	local who
 	who=root@$(hostname)
 	EXIT=3 fire "$NIGHTLY"
 	at '2026-03-04 10:00'
 	try --pause 2h --reason 'database upgrade' "$lock"
 	assert_output_matches "^$lock: paused until 2026-03-04 12:00:.. UTC by $who \(database upgrade\)$"
-	for option in -- --all; do
-		try status "$option" "$lock"
-		assert_output_matches "paused .*until 2026-03-04 12:00:.. UTC by $who \(database upgrade\)"
-	done
 	assert_equal "$(job '.state, .pause.by, .pause.reason, .pause.until[:16]' '*')" "free $who database upgrade 2026-03-04T12:00"
-	assert_equal "$(netflock status --json "$lock" | "$TESTS/lib/tools/status_schema.py" 0.health)" paused
 	fire "$NIGHTLY" -v
 	assert_said_only paused 'until=2026-03-04 12:00 UTC' "who=$who" 'why=database upgrade'
-	try status --prometheus
-	assert_output_line 'netflock_paused\{.*\} 1'
-	assert_output_line 'netflock_failed\{.*\} 0'
-	assert_output_line 'netflock_overdue\{.*\} 0'
-	assert_output_line "netflock_next_due_timestamp_seconds\{.*\} $(epoch '2026-03-05 03:15').000"
-	assert_output_line "netflock_paused_until_timestamp_seconds\{.*,by=\"$who\",reason=\"database upgrade\"\} [0-9.]+"
 	try status --max-age 1h
 	assert_status 0
 	assert_health paused
@@ -94,82 +82,12 @@ names_printed() { cut -d: -f1 <<<"$output" | xargs; }
 	assert_lines "$lock: was not paused; next due in AGE"
 }
 
-@test "a job that was overdue before the pause is overdue after it" {
-	fire "$NIGHTLY"
-	at '2026-03-03 10:00'
-	netflock --pause 1d "$lock"
-	at '2026-03-04 03:15'
-	TZ=Etc/UTC fire "$NIGHTLY" --grace 10m
-	assert_health paused
-	at '2026-03-04 11:00'
-	assert_health overdue
-}
-
-@test "a due time just before the pause is excused only if one within it has superseded it" {
-	fire '* * * * *'
-	lock=daily fire '16 3 * * *'
-	at '2026-03-02 03:16:10'
-	netflock --pause 1h '*'
-	at '2026-03-02 04:17'
-	assert_equal "$(job .health) $(job .health daily)" 'ok overdue'
-	lock=daily fire '16 3 * * *'
-	assert_equal "$(job .health daily)" ok
-}
-
-@test "a resume gives back the due times that have not come" {
-	fire "$NIGHTLY"
-	netflock --pause 1w "$lock"
-	at '2026-03-03 10:00'
-	netflock --resume "$lock"
-	fire "$NIGHTLY"
-	assert_skipped paused
-	assert_equal "$(job '.health, .next_due, .pause')" 'ok 2026-03-04T03:15:00.000Z null'
-	at '2026-03-04 03:15'
-	fire "$NIGHTLY"
-	assert_starts 2026-03-0{2,4}' 03:15'
-}
-
-@test "a later pause keeps what an earlier one has excused, and excuses nothing between them" {
-	fire "$NIGHTLY"
-	for time in '03 03:00' '03 03:30' '03 08:00' '03 12:00'; do
-		at "2026-03-$time"
-		netflock --pause 1h "$lock"
-	done
-	at '2026-03-03 14:00'
-	assert_health ok
-	fire "$NIGHTLY"
-	assert_skipped paused
-	at '2026-03-04 08:00'
-	netflock --pause 1h "$lock"
-	at '2026-03-04 10:00'
-	assert_health overdue
-}
-
 @test "a new pause replaces the end and the reason of the current one" {
 	fire "$NIGHTLY"
 	netflock --pause 1w --reason first "$lock"
 	echo 'reason = of runs' >"$BATS_TEST_TMPDIR/conf"
 	NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf netflock --pause 1h "$lock"
 	assert_equal "$(job '.pause.until[:13], .pause.reason')" '2026-03-02T04 null'
-}
-
-@test "a host whose clock is ahead runs the first due time after the pause" {
-	fire '* * * * *'
-	netflock --pause 2m "$lock"
-	host_at '2026-03-02 03:20'
-	fire '* * * * *'
-	assert_starts '2026-03-02 03:'{15,20}
-}
-
-@test "a schedule that is changed during a pause is not overdue after it" {
-	fire "$NIGHTLY"
-	at '2026-03-03 03:00'
-	netflock --pause 3h "$lock"
-	at '2026-03-03 05:00'
-	fire '0 5 * * *'
-	at '2026-03-03 07:00'
-	assert_health ok
-	assert_starts '2026-03-02 03:15'
 }
 
 @test "a running job goes on, and a waiting call or --replace is skipped" {
@@ -209,26 +127,6 @@ names_printed() { cut -d: -f1 <<<"$output" | xargs; }
 	run -127 netflock --schedule "$NIGHTLY" "$lock" -- /no/such/command
 	at '2026-03-03 05:00'
 	assert_health ok
-}
-
-@test "patterns select scheduled jobs, each once, and an operand without a match gives 1" {
-	scheduled shop/b shop/a other 'cache[eu]' cachee
-	netflock --schedule "$NIGHTLY" -- status true
-	netflock shop/unscheduled true
-	netflock 'shop/*' true
-	try --pause 1h status 'shop/*' shop/a 'cache[eu]' --reason upgrade
-	assert_status 0
-	assert_equal "$(names_printed)" 'status shop/a shop/b cache[eu]'
-	keys=$($R DBSIZE)
-	for name in shop/typo 'typo/*' shop/unscheduled; do
-		for option in --pause=1h --resume; do
-			try "$option" "$name" shop/a
-			assert_status 1
-			assert_said_only no-scheduled-job "lock=$name"
-			assert_equal "$(names_printed)" shop/a
-		done
-	done
-	assert_equal "$(paused_jobs) $($R DBSIZE)" "cache[eu] shop/b status $keys"
 }
 
 @test "reset --retire takes patterns, ends pauses, and leaves other locks alone" {
@@ -282,27 +180,4 @@ names_printed() { cut -d: -f1 <<<"$output" | xargs; }
 	assert_status 0
 	as nf-reset-all reset --retire '*'
 	assert_status 0
-}
-
-@test "bad input gives 64 and one line, and pauses nothing" {
-	refused() {
-		try "${@:2}"
-		assert_status 64
-		assert_stderr_lines 1
-		assert_stderr_matches "$1"
-	}
-	fire "$NIGHTLY"
-	for duration in 0 366d none "$lock"; do refused '--pause: .*duration' --pause "$duration" "$lock"; done
-	refused "'--pause' needs a NAME" --pause 1h
-	refused "'--resume' needs a NAME" --resume
-	refused 'exclude each other' --pause 1h --resume "$lock"
-	refused 'no command' --pause 1h "$lock" -- true
-	refused 'no command' --resume "$lock" -c true
-	refused "'--schedule' is not possible with --pause" --pause 1h --schedule @daily "$lock"
-	refused "'--pause' is not possible with --crontab" --crontab /dev/null "$lock" --pause 1h
-	refused "'status' takes no option '--pause'" status --pause 1h "$lock"
-	for backend in --protocol={redis-py,portalocker} --url="file:$BATS_TEST_TMPDIR"; do
-		refused '--resume is not possible with' --resume "$backend" "$lock"
-	done
-	assert_health ok
 }

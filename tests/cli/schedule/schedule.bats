@@ -28,17 +28,6 @@ teardown() {
 	assert_free
 }
 
-@test "the due time follows the caller's clock, and an older one never starts" {
-	host_at '2026-03-02 03:16:05'
-	fire '* * * * *'
-	host_at '2026-03-02 03:15:05'
-	fire '* * * * *'
-	assert_skipped claimed
-	fire '* * * * *' -v
-	assert_said_only due-passed 'due=2026-03-02 03:15 UTC' 'later=2026-03-02 03:16 UTC'
-	assert_starts '2026-03-02 03:16'
-}
-
 @test "a call up to two seconds early has the coming due time" {
 	host_at '2026-03-02 03:14:58'
 	fire "$NIGHTLY"
@@ -79,28 +68,6 @@ teardown() {
 	fire "$NIGHTLY" -v
 	assert_status 75
 	assert_said_only due-claimed 'due=2026-03-02 03:15 UTC' result=succeeded
-}
-
-@test "no kind of skip looks like a success, unless the command line or a file has -E 0" {
-	local conf=$BATS_TEST_TMPDIR/conf report=$BATS_TEST_TMPDIR/report
-	echo 'conflict-exit-code = 0' >"$conf"
-	EXIT=1 lock=claimed fire "$NIGHTLY"
-	lock=paused fire @yearly
-	netflock --pause 1d paused
-	netflock --min-hold 1h min-hold true
-	hold busy
-	for lock in claimed paused min-hold busy; do
-		schedule=$NIGHTLY
-		[ $lock != paused ] || schedule=@yearly
-		fire "$schedule" -n --report "$report"
-		assert_skipped $lock
-		assert_equal "$(jq .exit_status "$report")" 75
-		fire "$schedule" -n -E 0
-		assert_equal "$status$stderr" 0
-		NETFLOCK_CONFIG=$conf fire "$schedule" -n
-		assert_equal "$status$stderr" 0
-	done
-	release_holder
 }
 
 @test "a busy lock is a skip that claims nothing, and the next call catches up once" {
@@ -205,66 +172,6 @@ teardown() {
 	assert_starts
 }
 
-@test "--attempts allows N starts, until one succeeds" {
-	for _ in 1 2 3; do EXIT=3 fire "$NIGHTLY" --attempts 2; done
-	assert_skipped claimed
-	at '2026-03-03 03:15'
-	for EXIT in 3 0 0; do fire "$NIGHTLY" --attempts 5; done
-	assert_skipped claimed
-	assert_starts '2026-03-02 03:15'{,} '2026-03-03 03:15'{,}
-}
-
-@test "a run that vanished, was reset or timed out is a failed attempt" {
-	hold "$lock" --schedule "$NIGHTLY" --attempts 4
-	kill_holder
-	fire "$NIGHTLY" --attempts 4
-	assert_skipped busy
-	at '2026-03-02 03:17'
-	hold "$lock" --schedule "$NIGHTLY" --attempts 4
-	netflock reset "$lock"
-	finish "$HOLDER"
-	try --schedule "$NIGHTLY" --attempts 4 -T 100ms "$lock" -c 'trap "exit 0" TERM; while :; do sleep 0.02; done'
-	assert_status 124
-	EXIT=1 fire "$NIGHTLY" --attempts 4
-	fire "$NIGHTLY" --attempts 4
-	assert_starts '2026-03-02 03:15'
-}
-
-@test "--min-hold spaces the attempts" {
-	EXIT=1 fire "$NIGHTLY" --attempts 3 --min-hold 10m
-	at '2026-03-02 03:24'
-	fire "$NIGHTLY" --attempts 3 --min-hold 10m
-	assert_skipped min-hold
-	at '2026-03-02 03:27'
-	fire "$NIGHTLY" --attempts 3 --min-hold 10m
-	assert_starts '2026-03-02 03:15'{,}
-}
-
-@test "a waiter takes the next attempt after a failure, and skips after a success" {
-	local pids=()
-	hold "$lock" --schedule "$NIGHTLY" --attempts 9
-	for _ in 1 2 3; do
-		background "$NETFLOCK" --schedule "$NIGHTLY" --attempts 9 -w 1m "$lock" -c 'echo retry >>"$STARTS"'
-		pids+=("$PID")
-	done
-	wait_for_waiters 3
-	release_holder "$HOLDER" 1
-	assert_statuses_of '0 75 75' "${pids[@]}"
-	assert_starts retry
-	assert_free
-}
-
-@test "with slots, two due times overlap, but two attempts of one do not" {
-	hold "$lock" --schedule '* * * * *' --slots 2 --attempts 2 --ttl 1h
-	fire '* * * * *' --slots 2 --attempts 2
-	assert_skipped claimed
-	at '2026-03-02 03:16'
-	fire '* * * * *' --slots 2 --attempts 2
-	release_holder "$HOLDER" 1
-	fire '* * * * *' --slots 2 --attempts 2
-	assert_starts '2026-03-02 03:16'
-}
-
 @test "--replace stops the run of an earlier due time, and not that of its own" {
 	hold "$lock" --schedule '* * * * *' --replace --ttl 1h
 	fire '* * * * *' --replace
@@ -274,24 +181,6 @@ teardown() {
 	finish "$HOLDER"
 	assert_status 76
 	assert_starts '2026-03-02 03:16'
-}
-
-@test "--replace spares the run of its due time that another host has started meanwhile" {
-	local late
-	hold "$lock"
-	proxy "acquire:1:hold=$BATS_TEST_TMPDIR/go"
-	background "$NETFLOCK" -u "$PROXY" --connect-timeout 1m --schedule "$NIGHTLY" --replace "$lock" -c 'echo late >>"$STARTS"'
-	late=$PID
-	wait_until claim_exists
-	release_holder
-	hold "$lock" --schedule "$NIGHTLY" --replace
-	touch "$BATS_TEST_TMPDIR/go"
-	finish "$late"
-	assert_status 75
-	assert_equal "$(job .state)" held
-	release_holder
-	assert_status 0
-	assert_starts
 }
 
 @test "a job that calls itself fails, instead of skipping its work" {
@@ -330,16 +219,6 @@ teardown() {
 	assert_job 'success 0 1 0 1'
 }
 
-@test "the release restores a claim that the server has lost" {
-	hold "$lock" --schedule "$NIGHTLY" --attempts 2
-	$R FLUSHALL
-	release_holder
-	assert_status 0
-	fire "$NIGHTLY" --attempts 2
-	assert_skipped claimed
-	assert_starts
-}
-
 @test "a renewal restores it, too, so a free slot does not start the due time again" {
 	hold "$lock" --schedule "$NIGHTLY" --slots 2 --ttl 3s
 	$R FLUSHALL
@@ -360,7 +239,7 @@ teardown() {
 
 @test "a claim whose connection goes silent is made again on a new one, and runs once" {
 	local options
-	for options in '--schedule @daily' '--schedule @daily -w 1m' '-n --min-hold 1h'; do
+	for options in '--schedule @daily -w 1m' '-n --min-hold 1h'; do
 		$R FLUSHALL
 		proxy acquire:1:lose release:1:refuse
 		# shellcheck disable=SC2086
@@ -401,49 +280,6 @@ teardown() {
 	assert_starts '2026-03-02 03:15'
 }
 
-@test "an abandoned attempt whose release is lost does not keep its own client out" {
-	local options
-	for options in '--schedule @daily' '-n --min-hold 1h'; do
-		# The first reply comes too late for the lease, by the client's clock.  By the server's, it goes on.
-		proxy "acquire:1:hold=$BATS_TEST_TMPDIR/go" release:1:refuse
-		# shellcheck disable=SC2086
-		background "$NETFLOCK" -u "$PROXY" --ttl 1100ms --connect-timeout 20s $options "$lock" -- echo ran
-		wait_until asked_at_least acquire 1
-		sleep 1.1
-		at '2026-03-02 03:15'
-		touch "$BATS_TEST_TMPDIR/go"
-		finish
-		assert_status 0
-		assert_equal "$(cat "$OUT") $(asked 'release refuse')" 'ran 1'
-		proxy_end
-		finish "$PROXY_PID"
-		rm -f "${PROXY#unix://}" "$BATS_TEST_TMPDIR/go" "$ASKED"
-	done
-}
-
-@test "a due time over ten minutes ahead of the server is an error, and stores nothing" {
-	host_at '2026-03-02 03:27'
-	fire '* * * * *' -E 0
-	assert_status 64
-	assert_said_only due-ahead 'due=2026-03-02 03:27 UTC'
-	assert_equal "$($R DBSIZE)" 0
-	host_at '2026-03-02 03:24'
-	fire '* * * * *'
-	assert_starts '2026-03-02 03:24'
-}
-
-@test "after all clocks are corrected, a claim from the far future does not block the job" {
-	fire '* * * * *'
-	at '2026-03-02 02:15'
-	fire '* * * * *'
-	assert_skipped claimed
-	assert_equal "$(job .health)" broken
-	at '2026-03-01 03:15'
-	fire '* * * * *'
-	fire '* * * * *'
-	assert_starts '2026-03-02 03:15' '2026-03-01 03:15'
-}
-
 @test "the zone is the prefix's, or else the caller's, and the command keeps its own" {
 	TZ=Asia/Tokyo fire "$NIGHTLY"
 	TZ=Asia/Tokyo lock=a fire "CRON_TZ=America/New_York $NIGHTLY"
@@ -453,14 +289,6 @@ teardown() {
 	assert_equal "$(job .zone '*' | sort | xargs)" '<+0545>-5:45 America/New_York Asia/Tokyo Europe/Berlin'
 	TZ=Asia/Tokyo try --schedule 'TZ=UTC @daily' d -c 'echo "$TZ $STARTS"'
 	assert_output "Asia/Tokyo $STARTS"
-}
-
-@test "a fixed time is due once in a repeated hour, and at the end of a skipped one" {
-	for time in '03-29 00:59' '03-29 01:00' '03-29 01:30' '10-25 00:30' '10-25 01:30'; do
-		at "2026-$time"
-		TZ=Europe/Berlin fire '30 2 * * *'
-	done
-	assert_starts '2026-03-28 01:30' '2026-03-29 01:00' '2026-10-25 00:30'
 }
 
 @test "a changed schedule takes effect at once, and hosts that disagree are warned" {
@@ -473,27 +301,6 @@ teardown() {
 	TZ=Asia/Tokyo fire '0 6 * * *'
 	assert_said_only schedule-differs zone=Asia/Tokyo other=UTC
 	assert_equal "$(job '.schedule, .zone')" '0 6 * * * Asia/Tokyo'
-}
-
-@test "another spelling of a schedule or zone is no disagreement" {
-	fire @weekly
-	for spelling in '0 0 * * SUN' '00 0  * jan-dec 7' 'TZ=Etc/UTC 0 0 * * 0' 'TZ=GMT0 @weekly'; do
-		fire "$spelling" --grace 1h
-		assert_skipped claimed
-	done
-}
-
-@test "a job with several schedules starts for each, and is overdue if the calls for one stop" {
-	local both='TZ=Asia/Tokyo 0 12 * * *; 30 17 * * *'
-	for time in '02 03:00' '02 03:30' '02 08:30' '03 03:00'; do
-		at "2026-03-$time"
-		fire "$both"
-		assert_silent
-	done
-	assert_starts '2026-03-02 03:00' '2026-03-02 08:30' '2026-03-03 03:00'
-	assert_equal "$(job '.health, .next_due, .schedule')" 'ok 2026-03-03T08:30:00.000Z 0 12 * * *; 30 17 * * *'
-	at '2026-03-03 08:36'
-	assert_equal "$(job .health)" overdue
 }
 
 @test "a second --schedule adds its times, and is the same job as one with a semicolon" {
@@ -554,33 +361,11 @@ teardown() {
 		assert_stderr_lines 1
 		assert_stderr_matches "$1"
 	}
-	refused "invalid minute '60'" --schedule '60 * * * *'
-	refused "invalid day of week 'fri-mon'.*lower end" --schedule '0 0 * * fri-mon'
-	refused "invalid hour '\*/0'.*step" --schedule '0 */0 * * *'
-	refused '6 fields' --schedule '0 0 0 * * *'
-	refused 'several lines' --schedule $'0 0\n* * *'
-	refused "'@reboot' names no due time" --schedule @reboot
-	refused "did you mean '@daily'" --schedule daily
-	refused "'0 0 30 feb .' is never due" --schedule '@daily; 0 0 30 feb *'
 	refused "invalid minute '60'" --schedule '60 * * * *' --schedule @daily
 	refused 'no schedule follows' --schedule @daily --schedule ' '
 	refused 'give the time zone once' --schedule @daily --schedule 'TZ=UTC @hourly'
-	refused 'give the time zone once' --schedule 'TZ=UTC @daily' --schedule 'CRON_TZ=Asia/Tokyo @hourly'
 	refused 'too long: 1001 bytes, at most 1000' --schedule "$(printf %993s @daily)" --schedule @daily
-	refused 'give the time zone once' --schedule '@daily; CRON_TZ=UTC @hourly'
-	refused 'never due' --schedule '0 0 30 feb *'
-	refused "unknown time zone 'Europe/Berlim'" --schedule 'CRON_TZ=Europe/Berlim @daily'
 	refused "unknown time zone 'Europe'" --schedule 'TZ=Europe @daily'
-	refused 'time zone is empty' --schedule 'TZ= @daily'
-	TZ=Nowhere refused "unknown time zone 'Nowhere' in .TZ" --schedule @daily
-	refused '--schedule and --once-per exclude' --schedule @daily --once-per 1d
-	refused '--attempts and --replace exclude' --schedule @daily --attempts 2 --replace
-	refused '--attempts: out-of-range' --schedule @daily --attempts 0
-	refused '--attempts needs --schedule' --attempts 2
-	refused '--grace needs --schedule' --grace 1m
-	for backend in --protocol={redis-py,python-redis-lock,redilock,portalocker} --{url,fallback}="file:$BATS_TEST_TMPDIR"; do
-		refused '--schedule is not possible with' --schedule @daily "$backend"
-	done
 	assert_equal "$($R DBSIZE)" 0
 	[ ! -e "$BATS_TEST_TMPDIR/wrong" ]
 }

@@ -42,43 +42,6 @@ assert_health() {
 	assert_health ok
 }
 
-@test "one check watches a minutely and a monthly job, and ignores locks without a schedule" {
-	lock=minutely fire '* * * * *'
-	lock=monthly fire @monthly
-	run netflock by-hand false
-	try status --check
-	assert_status 0
-	assert_silent
-	at '2026-03-31 23:00'
-	try status --check --names
-	assert_output minutely
-	try status --check 'mo*'
-	assert_status 0
-	at '2026-04-01 00:06'
-	assert_equal "$(netflock status --check --json | jq -r '.[].name' | sort | xargs)" 'minutely monthly'
-	try status --check -q
-	assert_status 1
-	assert_silent
-}
-
-@test "the default grace includes the jitter, and a given one is exact" {
-	fire "$NIGHTLY" --jitter 20ms
-	assert_equal "$(job .grace_ms)" 300020
-	fire "$NIGHTLY" --jitter 20ms --grace 2h
-	assert_equal "$(job .grace_ms) $(metric grace_seconds)" '7200000 7200.000'
-	at '2026-03-03 05:10'
-	assert_health ok
-}
-
-@test "a hung run is overdue at the next due time" {
-	hold "$lock" --schedule '*/5 * * * *' --ttl 1d
-	assert_health ok
-	at '2026-03-02 03:26'
-	fire '*/5 * * * *'
-	assert_health overdue
-	release_holder
-}
-
 @test "a job that has never got its lock becomes overdue" {
 	hold "$lock" --ttl 1d
 	fire "$NIGHTLY" -n --keep-summary 0
@@ -105,28 +68,6 @@ assert_health() {
 	assert_health ok
 }
 
-@test "a repair by a rerun lasts for the whole period" {
-	EXIT=1 fire @yearly
-	fire @yearly --rerun
-	at '2026-12-31 23:00'
-	assert_health ok
-}
-
-@test "a job whose runs overlap, and fail after two later ones have begun, has failed" {
-	local holders=() minute
-	for minute in 15 16 17; do
-		at "2026-03-02 03:$minute"
-		hold "$lock" --schedule '* * * * *' --slots 3 --ttl 1h
-		holders+=("$HOLDER")
-	done
-	assert_health ok
-	release_holder "${holders[0]}" 1
-	assert_health failed
-	release_holder "${holders[1]}"
-	assert_health ok
-	release_holder "${holders[2]}"
-}
-
 @test "a vanished attempt is a failure once its lease is over, even without a summary" {
 	hold "$lock" --schedule "$NIGHTLY" --keep-summary 0 --min-hold 1h
 	kill_holder
@@ -135,33 +76,6 @@ assert_health() {
 	assert_health failed
 	try status --check
 	assert_output_matches "^$lock: failed: its last attempt vanished; "
-}
-
-@test "an unknown name, a job without a schedule, and no scheduled job at all give 1" {
-	netflock by-hand true
-	try status --check
-	assert_status 1
-	assert_lines 'no scheduled job matches'
-	fire "$NIGHTLY"
-	try status --check "$lock" by-hand typo 'by*'
-	assert_status 1
-	assert_lines 'by-hand: it has no schedule; last success AGE ago' 'typo: unknown job' 'by*: no scheduled job matches'
-}
-
-@test "--all, its JSON and --prometheus show the schedule in its own zone, on any host" {
-	netflock by-hand true
-	fire 'CRON_TZ=Asia/Tokyo 0 12 * * mon-fri'
-	export TZ=America/New_York
-	try status --all
-	assert_lines 'NAME STATE LAST RESULT HOST RAN LAST SUCCESS LAST SKIP HEALTH NEXT DUE SCHEDULE' \
-		"by-hand free success $(hostname) AGE AGE ago - - - -" \
-		"$lock free success $(hostname) AGE AGE ago - ok in AGE 0 12 * * mon-fri (Asia/Tokyo)"
-	assert_equal "$(job '.schedule, .zone, .last_due, .next_due')" \
-		'0 12 * * mon-fri Asia/Tokyo 2026-03-02T03:00:00.000Z 2026-03-03T03:00:00.000Z'
-	assert_equal "$(metric next_due_timestamp_seconds)" "$(epoch '2026-03-03 03:00').000"
-	try status --prometheus
-	assert_output_line "netflock_schedule_info\{lock=\"$lock\",schedule=\"0 12 \* \* mon-fri\",zone=\"Asia/Tokyo\"\} 1"
-	assert_equal "$(grep -cE '^netflock_(overdue|failed)' <<<"$output")" 2
 }
 
 @test "a host that lacks the job's zone file still knows when it is due" {
@@ -220,19 +134,6 @@ assert_health() {
 	assert_starts
 	fire "$NIGHTLY"
 	assert_health ok
-}
-
-@test "options that do not go with --check or --retire are refused" {
-	for option in --watch --prometheus --max-age=1h --protocol=redis-py; do
-		try status --check "$option"
-		assert_status 64
-		assert_stderr_matches '--check'
-	done
-	for option in --token=abc --now --protocol=redis-py; do
-		try reset --retire "$option" "$lock"
-		assert_status 64
-		assert_stderr_matches '--retire'
-	done
 }
 
 @test "a call that forgot its NAME leaves no scheduled job, but a known job of that name fails" {

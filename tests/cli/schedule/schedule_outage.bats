@@ -57,16 +57,19 @@ proxy_remove() {
 server_is_back() { ln -s "$SERVER_DIR/s" "$SOCKET"; }
 assert_statuses() { assert_statuses_of "$*" "${WAITING[@]}"; }
 
-@test "a call gives up when its next due time has come, unless it has -w or is a rerun" {
+@test "a call gives up at its next due time, also with default settings or -w alone, but not with wait and -w, or as a rerun" {
 	lock=daily call "$NIGHTLY"
 	lock=limited call '* * * * *' -w 1h
 	lock=rerun call '* * * * *' --rerun
+	lock=default plain_call '* * * * *'
+	lock=only-w plain_call '* * * * *' -w 1h
 	call '* * * * *'
 	at '2026-03-02 03:17'
-	wait_for_line "$ERR" 'the next due time has come; the command was not run'
+	have_given_up() { [ "$(cat "$BATS_TEST_TMPDIR"/*.err | grep -c 'the next due time has come; the command was not run')" = 3 ]; }
+	wait_until have_given_up
 	call '* * * * *'
 	server_is_back
-	assert_statuses 0 0 0 0 69
+	assert_statuses 0 0 0 0 69 69 69
 	assert_equal "$(sort "$STARTS" | xargs)" "daily limited rerun $lock"
 }
 
@@ -119,26 +122,6 @@ assert_statuses() { assert_statuses_of "$*" "${WAITING[@]}"; }
 		assert_equal "$status $(wc -l <"$ERR") $(grep -c 'the command was not run$' "$ERR")" '69 1 1' "$row"
 		proxy_remove
 	done
-}
-
-@test "with default settings or -w alone, a call stops at its next due time" {
-	plain_call '* * * * *'
-	plain_call '* * * * *' -w 1h
-	at '2026-03-02 03:17'
-	assert_statuses 69 69
-	assert_equal "$(cat "$BATS_TEST_TMPDIR"/*.err | grep -c 'the next due time has come')" 2
-}
-
-@test "a call does not outlast its connect timeout on a terminal, or if the user has chosen" {
-	use_boot_clock
-	plain_call "$RARE" --if-unreachable fail
-	plain_call "$RARE" --connect-timeout 8s
-	plain_call "$RARE" --rerun
-	background script -qec "'$NETFLOCK' -u 'unix://$SOCKET' --schedule '$RARE' $lock true" /dev/null </dev/null
-	WAITING+=("$PID")
-	wait_for_line "$OUT" 'still trying'
-	elapse 9
-	assert_statuses 69 69 69 69
 }
 
 @test "a call does not wait for an error that will not pass, and a signal ends its wait" {

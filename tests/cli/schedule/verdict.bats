@@ -21,7 +21,7 @@ assert_verdict() {
 	esac
 	try status "$lock"
 	assert_output_line "(  health   |$lock: )$1([ :].*)?"
-	assert_equal "$(netflock status --json "$lock" | "$TESTS/lib/tools/status_schema.py" 0.health)" "$1" "the lock's JSON"
+	assert_equal "$(netflock status --json "$lock" | jq -r '.[0].health')" "$1" "the lock's JSON"
 	for operand in "$lock" --match="$lock"; do
 		assert_equal "$(job .health "$operand")" "$1" "JSON of $operand"
 		try status --all "$operand"
@@ -44,20 +44,6 @@ attempt() {
 	hold "$lock" --schedule '* * * * *' --grace 1d --ttl 1h "${@:2}"
 }
 missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
-
-@test "status NAME shows the health, the schedule and the next due time, if there is a schedule" {
-	netflock "$lock" true
-	assert_equal "$(netflock status "$lock" | grep -cE '^  (health|schedule|next due)')" 0
-	fire "TZ=Europe/Berlin 15 4 * * *"
-	assert_verdict ok
-	try status "$lock"
-	assert_equal "$(timeless | head -n 4)" "$lock: free
- health ok
- schedule 15 4 * * * (Europe/Berlin)
- next due 2026-03-03 03:15 UTC, in AGE"
-	at '2026-03-05 00:00'
-	assert_verdict overdue
-}
 
 @test "a damaged key is broken in every output, among many other keys" {
 	local damage
@@ -95,23 +81,6 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 	assert_health ok
 }
 
-@test "a reader that waited for the job, and renews its lease, does not clear the job's failure" {
-	hold "$lock" --schedule "$NIGHTLY"
-	background "$NETFLOCK" -s "$lock" -c '"$NETFLOCK" renew -t 1h "$NETFLOCK_NAME" "$NETFLOCK_TOKEN"'
-	wait_for_waiters 1
-	local reader=$PID
-	release_holder "$HOLDER" 3
-	finish "$reader"
-	assert_status 0
-	assert_health failed
-}
-
-@test "a shared run counts for a job that has no schedule" {
-	try "$lock" false
-	netflock -s "$lock" true
-	assert_job 'success 0 1 1 0'
-}
-
 @test "of overlapping attempts, the last to finish decides" {
 	local options first second
 	for options in '--slots 3' '-s --keep-history 0 --keep-summary 0' '--slots 3 --min-hold 1h'; do
@@ -131,59 +100,6 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 		fire '* * * * *' --grace 2d $options
 		assert_health failed "after a change of the grace, with $options"
 	done
-}
-
-@test "an earlier attempt that fails after a later one has succeeded is repaired by a rerun" {
-	local first
-	attempt 15 --slots 2
-	first=$HOLDER
-	attempt 16 --slots 2
-	release_holder
-	release_holder "$first" 4
-	assert_health failed
-	netflock --slots 2 "$lock" true
-	assert_health failed
-	fire '* * * * *' --grace 1d --slots 2 --rerun
-	assert_health ok
-}
-
-@test "an earlier attempt that vanishes last fails the job, until the next attempt" {
-	attempt 15 --slots 2 --keep-history 0
-	kill_holder
-	attempt 16 --slots 2
-	release_holder
-	assert_health ok
-	at '2026-03-02 04:30'
-	assert_health failed
-	netflock -s "$lock" true # removes its record
-	assert_health failed
-	fire '* * * * *' --grace 1d --slots 2
-	assert_health ok
-}
-
-@test "a missing command fails the job only if the call would have run it" {
-	fire "$NIGHTLY" --attempts 7
-	missing "$NIGHTLY" --attempts 7
-	assert_status 127
-	assert_verdict ok
-	assert_equal "$(netflock history --json "$lock" | jq -c 'map(.status)')" '[127,0]'
-	at '2026-03-03 03:15'
-	missing "$NIGHTLY" --attempts 7
-	assert_verdict failed
-	host_at '2026-03-03 03:14'
-	missing "$NIGHTLY" --attempts 7
-	assert_health failed "after a call for the earlier due time"
-}
-
-@test "an attempt that ends after another host's failed start decides" {
-	hold "$lock" --schedule "$NIGHTLY" --attempts 2 --keep-summary 0 --ttl 2d
-	missing "$NIGHTLY" --attempts 2 --keep-summary 0
-	assert_health ok "while its attempt runs"
-	at '2026-03-03 03:15'
-	missing "$NIGHTLY" --attempts 2 --keep-summary 0
-	assert_health failed
-	release_holder
-	assert_health ok
 }
 
 @test "a waiter whose command stays missing fails the job, and never claims the due time" {

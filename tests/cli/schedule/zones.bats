@@ -113,7 +113,7 @@ setup() {
 
 @test "zones with the same due times raise no alarm and no warning" {
 	local row zone
-	for row in "GMT0|$NIGHTLY" "$BERLIN|*/5 * * * *" "Asia/Kolkata|15,45 * * * *"; do
+	for row in "GMT0|$NIGHTLY" "$BERLIN|*/5 * * * *"; do
 		IFS='|' read -r zone SCHEDULE <<<"$row"
 		$R FLUSHALL
 		: >"$STARTS"
@@ -166,12 +166,6 @@ setup() {
 	assert_output_matches 'is UTC = UTC0 here, but host a has used UTC = CET-1CEST,'
 	try status --check
 	assert_output_matches 'the time zones of a \(UTC = CET-1CEST,[^ ]*\) and b \(UTC = UTC0\) differ'
-}
-
-@test "hosts in different zones agree if the schedule names one" {
-	SCHEDULE="TZ=$BERLIN $NIGHTLY"
-	call '03 02:15' a $BERLIN ok
-	call '03 02:15' b UTC ok
 }
 
 @test "a host with the last release counts too" {

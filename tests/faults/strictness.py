@@ -15,9 +15,12 @@ from types import SimpleNamespace
 from unittest import mock
 
 sys.dont_write_bytecode = True
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
+import chaos  # noqa: E402
 import sweep  # noqa: E402
-from sweep import chaos, pace  # noqa: E402
-from tap import Tap  # noqa: E402
+from runner import pace  # noqa: E402
+from runner.tap import Tap  # noqa: E402
+from tools.metronome import Metronome  # noqa: E402
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 PRELUDE = f"""load '{TESTS}/lib/bats/common'
@@ -59,10 +62,10 @@ def sweep_findings(stalls=(), backend="netflock", scenario="run", **first_run):
         vars(run).update(outcomes.pop() if outcomes else {})
         return run
 
-    metronome = chaos.Metronome.__new__(chaos.Metronome)  # without its processes
+    metronome = Metronome.__new__(Metronome)  # without its processes
     metronome.late = stalls
     options = SimpleNamespace(backend=backend, only=[f"{scenario} keeper 1 kill"], jobs=1)
-    subject = sweep.Sweep(options, "unused", metronome)
+    subject = sweep.Sweep(options, "unused", metronome, env={})
     with mock.patch.object(sweep.Run, "play", play), mock.patch.object(sweep, "slowness", lambda: 1), \
             contextlib.redirect_stdout(io.StringIO()):
         subject.go()

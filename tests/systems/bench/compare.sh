@@ -5,7 +5,7 @@
 # Environment: WATCH, how many seconds to wait for a command to start; LATER, how many to wait then for the old one to end;
 # NETFLOCK, the program; OPTIONS, for netflock or consul lock.
 #
-# The command is a shell script with one child.  The test suite runs only netflock and flock (tests/cli/docs/comparison.bats).
+# The command is a shell script with one child.
 #   revoke    The lock is taken away by "netflock reset", by removing the lock file, or by ending the session, the lease or
 #             the backend.  consul lock then signals only the command, not its child.
 #   cut       A relay between the holder and the server is stopped.  Its kernel still answers TCP keepalive probes.  If a

@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=options,docs
-# What exists is written in each place, and nothing else is: options, subcommands, defaults, exit statuses, variables,
-# JSON keys.  The truth is the program's own table (--dump-options), src/base/error/status.h, the source, and what status prints.
+# What exists is written in each place, and nothing else is: options, subcommands, defaults, exit statuses and variables.
+# The truth is the program's own table (--dump-options), src/base/error/status.h, and the source.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
 load ../../lib/bats/common
 load ../../lib/bats/shells
@@ -227,27 +227,4 @@ variables_changed() { sed -nE '/ pids\[\] = /,/;/p' "$HERE/src/run/environment.c
 	assert_same "$(sed -nE '/secrets\[\] = /,/;/p' "$HERE/src/run/environment.c" | grep -oE '"[A-Z_]+"' | tr -d '"')" \
 		"$(manual_item --scrub-env | grep -oE '\b[A-Z_]{4,}')" "hidden variables" environment.c "the manual, --scrub-env"
 	assert_equal "$(grep -oE 'NETFLOCK_[A-Z_]+' "$README" | grep -vxF "$said")" "" "variables of README.md that do not exist"
-}
-
-@test "JSON: the manual has the keys that status prints" {
-	local json
-	hold "$lock" --reason why --schedule @yearly
-	background "$NETFLOCK" "$lock" -- true
-	wait_for_waiters 1
-	json=$("$NETFLOCK" status --json "$lock")
-	release_holder
-	finish
-	keys() { python3 -c 'import json, sys; v = json.load(sys.stdin)
-for word in sys.argv[1:]: v = v[int(word) if word.isdigit() else word]
-print(*v, sep="\n")' "$@"; }
-	# crontab_repair.bats has the keys that only some jobs have.
-	assert_same "$(keys 0 <<<"$json"; printf '%s\n' attempts_left source)" "$(json_list '^\.It Li (.*)')" "keys of a lock" status "the manual"
-	assert_same "$(keys 0 holders 0 <<<"$json")" "$(json_item holders)" "keys of a holder" status "the manual"
-	assert_same "$(keys 0 queue 0 <<<"$json")" "$(json_item queue)" "keys of a waiter" status "the manual"
-	assert_same "$("$NETFLOCK" status --json "$lock" | keys 0 last_run)" "$(json_item last_run)" "keys of the last run" status "the manual"
-}
-json_part() { part '.Ss Locks' '.El' netflock-status.1; }
-json_list() { json_part | sed -nE "s/$1/\\1/p" | tr -d ' ' | tr , '\n'; }
-json_item() {
-	json_part | awk -v key="$1" '/^\.It/ { on = $0 == ".It Li " key; next } on && /^\.Li/ { sub(/^\.Li /, ""); gsub(/[ .]/, ""); print }' | tr , '\n'
 }

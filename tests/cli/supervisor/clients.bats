@@ -55,6 +55,14 @@ assert_warned_of() {
 	done
 }
 
+@test "so does the link" {
+	ln -s "$NETFLOCK" flock
+	lock=$(realpath .)/file
+	start docker ./flock file docker
+	netflock reset -q "$lock"
+	assert_warned_of docker
+}
+
 @test "a client that ends by itself causes no warning, even if the job fails" {
 	for option in -n --kill-all; do
 		background "$NETFLOCK" $option "$lock" -c 'sleep 0.3 & docker 0.2; exit 3'

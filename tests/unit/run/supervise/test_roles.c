@@ -303,6 +303,9 @@ TEST(each_packet_of_the_front_becomes_its_event)
 		send(t.channel[1], &rows[i].packet, sizeof(int), 0);
 		receive(LOOP_CHANNEL, POLLIN);
 		check_calls(rows[i].name, rows[i].calls);
+		/* The front would forward a CONT that is left unclaimed. */
+		CHECK(rows[i].name, t.page.unclaimed[SIGCONT],
+		    rows[i].packet != SIGCONT);
 	}
 	assert_int_equal(t.event.lock, PLAN_FILE_RESET);
 	given.signal =
@@ -617,7 +620,8 @@ TEST(a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it)
 {
 	struct page_message m;
 
-	for (int i = 0; i < 5; i++) {
+	/* Case 0 is last, because a keeper that has warned stays silent. */
+	for (int i = 4; i >= 0; i--) {
 		keeper_in(PLAN_RUNNING, command);
 		t.work.denied = i != 1;
 		t.policy.warn_only = i == 2;

@@ -18,7 +18,6 @@ import tempfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(1, os.path.abspath(os.path.join(__file__, '../../lib')))
-sys.path.append(os.path.join(HERE, '../lib/runner'))  # for operations/records.py
 from runner import pace  # noqa: E402
 from runner.tap import Tap  # noqa: E402,F401
 from tools.resp import Connection, Refused  # noqa: E402

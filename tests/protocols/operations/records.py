@@ -3,8 +3,8 @@
 
 import time
 
-import pace
 from harness import TTL, equal, key_of, refused, test
+from runner import pace
 
 PARTS = ('', ':queue', ':waiters', ':leases', ':holders')
 

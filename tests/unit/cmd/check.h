@@ -90,7 +90,8 @@ redirect(const struct call *c, const struct streams *s)
 	dup2(s->out, STDOUT_FILENO);
 	dup2(s->err, STDERR_FILENO);
 	if (c->to == CALL_FULL) {
-		dup2(open("/dev/full", O_WRONLY), STDOUT_FILENO);
+		if (freopen("/dev/full", "w", stdout) == nullptr)
+			abort();
 	} else if (c->to == CALL_NO_READER && pipe(ends) == 0) {
 		dup2(ends[1], STDOUT_FILENO);
 		close(ends[0]);
@@ -125,7 +126,7 @@ run_child(const struct call *c, const struct streams *s)
 	setenv("NETFLOCK_URL", "unix:///nonexistent/socket", 1);
 	setenv("TERM", c->to == CALL_TERMINAL ? "dumb" : "xterm", 1);
 	if (c->variable != nullptr)
-		putenv(strdup(c->variable));
+		putenv((char *)c->variable);
 	snprintf(line, sizeof(line), "netflock %s", c->words);
 	while (rest != NULL && call.argc < WORDS_MAX - 1)
 		argv[call.argc++] = strsep(&rest, " ");

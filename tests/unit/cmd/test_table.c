@@ -306,6 +306,18 @@ a_cap_applies_on_a_terminal_whose_line_is_too_long(void **state)
 	check(tens(within, true), 31, false, "0123456789 klmnopqrst\n");
 }
 
+static void
+a_part_that_a_cap_has_dropped_is_not_dropped_again(void **state)
+{
+	static const struct table_column both[] = { { .title = "" },
+		{ .title = "", .cap = 8, .trims = 1 }, { .title = "" } };
+	struct table t = tens(both, true);
+
+	(void)state;
+	t.rows[0][1].optional[0].at = 2;
+	check(t, 27, false, "0123456789 klpqrst KLMNOPQRST\n");
+}
+
 /* Whether the column SECOND is shown in a line that is too long. */
 static bool
 is_kept(struct table_column second, size_t width, bool on_terminal)
@@ -395,6 +407,8 @@ main(void)
 		    a_column_can_drop_its_optional_parts_before_its_turn),
 		cmocka_unit_test(
 		    a_cap_applies_on_a_terminal_whose_line_is_too_long),
+		cmocka_unit_test(
+		    a_part_that_a_cap_has_dropped_is_not_dropped_again),
 		cmocka_unit_test(some_columns_stay_from_a_certain_width_on),
 		cmocka_unit_test(
 		    the_widest_column_shrinks_first_and_its_title_with_it),

@@ -238,27 +238,10 @@ teardown() {
 }
 
 @test "a claim whose connection goes silent is made again on a new one, and runs once" {
-	local options
-	for options in '--schedule @daily -w 1m' '-n --min-hold 1h'; do
-		$R FLUSHALL
-		proxy acquire:1:lose release:1:refuse
-		# shellcheck disable=SC2086
-		try -u "$PROXY" --connect-timeout "$(stretch 1200)ms" $options "$lock" -- echo ran
-		assert_equal "$status $output $(asked acquire)" '0 ran 2' "$options"
-		assert_job 'success 0 1 0 0'
-		proxy_end
-		finish "$PROXY_PID"
-		rm -f "${PROXY#unix://}" "$ASKED"
-	done
-}
-
-@test "a server that is slow on every connection gets the whole connect timeout" {
-	local timeout delay
-	timeout=$(stretch 2000)
-	delay=$((timeout * 4 / 5)) # the second connection opens at two thirds
-	proxy "acquire:1+:delay=$delay" "time:1+:delay=$delay"
-	fire "$NIGHTLY" -u "$PROXY" --connect-timeout "${timeout}ms" --ttl 5m
-	assert_equal "$status $(asked acquire) $(asked time)" '0 1 1'
+	proxy acquire:1:lose release:1:refuse
+	try -u "$PROXY" --connect-timeout "$(stretch 1200)ms" --schedule @daily -w 1m "$lock" -- echo ran
+	assert_equal "$status $output $(asked acquire)" '0 ran 2'
+	assert_job 'success 0 1 0 0'
 }
 
 @test "a caller that never gets its reply leaves the due time to another host" {

@@ -600,6 +600,7 @@ def judge(scene, metronome, tap):
     gaps = checker.idle(runs, scene.ended)
     longest = max((g[0] for g in gaps.values()), default=0.0)
     hand_over = scene.backend.poll + 0.5 * pace.factor() + metronome.worst(scene.began, scene.ended)
+    # A waiter that has missed a message asks again after 30 s (NETFLOCK_ASK_AGAIN_MS).
     allowed = hand_over if name == "calm" else 30.0 + 5 * pace.factor()
     tap.check(longest <= allowed, f"{name}: no lock is idle for more than {allowed:.1f} s while somebody waits",
               [f"{lock}: {gap:.2f} s before {at - scene.began:.2f} s" for lock, (gap, at) in gaps.items()])

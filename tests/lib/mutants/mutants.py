@@ -30,11 +30,11 @@ import threading
 import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(1, os.path.join(HERE, "..", "runner"))
-import pace  # noqa: E402
-from environment import reset_environment, search_path  # noqa: E402
+sys.path.insert(1, os.path.dirname(HERE))
+from runner import pace  # noqa: E402
+from runner.environment import reset_environment, search_path  # noqa: E402
+from runner.tap import Tap, is_excused, total  # noqa: E402
 from table import AND, MUTANTS  # noqa: E402
-from tap import Tap, is_excused, total  # noqa: E402
 
 ROOT = os.path.join(HERE, "..", "..", "..")
 BUILD = os.environ.get("NETFLOCK_BUILD", os.path.join(ROOT, "build"))

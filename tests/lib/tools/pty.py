@@ -33,8 +33,8 @@ import termios
 import time
 
 sys.dont_write_bytecode = True
-sys.path[:0] = [os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "runner")]
-import pace  # noqa: E402
+sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../..")))
+from runner import pace  # noqa: E402
 
 
 class Failed(Exception):

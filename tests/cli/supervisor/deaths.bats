@@ -60,7 +60,8 @@ below_gone_within() {
 	below_gone_within 1000
 	stderr=$(cat "$BATS_TEST_TMPDIR/background.1.err")
 	assert_said_only keeper-killed
-	assert_equal "$(netflock history "$lock" | awk 'NR > 1 { print $6 }' | xargs)" '0 70' "statuses in the history"
+	assert_equal "$(netflock history --json "$lock" | jq -c 'map(.status)')" '[0,70]' history
+	assert_matches "$(netflock history "$lock")" '[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9]{2}:.* 70 '
 }
 
 @test "front and keeper killed: the command itself is dead" {

@@ -10,12 +10,42 @@ load ../../lib/bats/bystanders
 FORM=own # the job takes the lock itself
 ACQUIRE='token=$("$NETFLOCK" acquire $WAIT --pid $$ "$lock") || exit'
 RELEASE='"$NETFLOCK" release "$lock" "$token"'
+# A step that works on after TERM.
+STEP='env --ignore-signal=TERM idle step'
 
 # with_trap TRAP BODY
 with_trap() {
 	rm -f released
 	start bash "$ACQUIRE; trap '$1; echo \$? >released' EXIT; $2"$'\ntrue'
 	running step
+}
+queue_observer() {
+	local parent=$PID
+	background "$NETFLOCK" "$lock" test ! -e "/proc/$(<step.pid)/exe"
+	wait_for_waiters 1
+	OBSERVER=$PID PID=$parent
+}
+assert_no_overlap() {
+	finish "$OBSERVER"
+	assert_equal "$status" 0 "$CASE: the next job ran beside the step; its status"
+}
+
+@test "a release in the EXIT trap of a killed script frees the lock only after the step" {
+	local target body
+	export NETFLOCK_CONFIG=$PWD/conf
+	echo "kill-after = $(lasting 500)ms" >conf
+	while read -r target body; do
+		with_trap "$RELEASE" "${body/STEP/$STEP}"
+		queue_observer
+		interrupt TERM "$target"
+		assert_no_overlap
+		assert_equal "$(<released)" 0 "$CASE: status of the release"
+		assert_survivors
+	done <<-'EOF'
+		shell STEP
+		shell STEP & wait
+		group sh -c 'STEP; true'
+	EOF
 }
 
 @test "a second release or a check in the trap finds the lock released, and changes nothing" {

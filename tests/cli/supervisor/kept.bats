@@ -40,6 +40,24 @@ end_survivor() {
 	done
 }
 
+@test "the preview and the question of reset-all name the process before it is stopped" {
+	local url kept
+	for url in "$NETFLOCK_URL" "file:$PWD"; do
+		export NETFLOCK_URL=$url
+		leave_detached "$NETFLOCK" "$lock"
+		wait_until is_named
+		kept="$lock: kept for $SURVIVOR .sleep. on $(hostname); the reset stops them"
+		try reset-all --dry-run --match "$lock"
+		assert_output_line "$kept"
+		is_asleep "$SURVIVOR"
+		run python3 -S "$TESTS/lib/tools/pty.py" "expect:to be reset: $lock\s+$kept\s+reset 1 lock.*y/N" 'send:y\n' -- \
+			"$NETFLOCK" reset-all --match "$lock"
+		assert_status 0
+		wait_until process_gone "$SURVIVOR"
+		wait_until no_keeper
+	done
+}
+
 # bats test_tags=long
 @test "with --wait-all, the advice fits, and reset --now promises nothing to a daemon" {
 	background "$NETFLOCK" --wait-all "$lock" -c 'setsid sleep 600 & echo $!'

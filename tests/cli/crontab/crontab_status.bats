@@ -34,6 +34,12 @@ metric() { netflock status --prometheus "${@:2}" | sed -n "s/^netflock_crontab_$
 	assert_equal "$(metric broken)" 0
 }
 
+@test "a crontab shows all of its jobs, even more than one batch of requests" {
+	seq -f '@yearly true %g' 800 >"$FILE"
+	quiet_pass --io-timeout "$(stretch 2000)ms"
+	assert_equal "$(fleet '.jobs | length')" 800
+}
+
 @test "an unreadable roster leaves the name unknown, and hides no job" {
 	clock 03:15
 	netflock --schedule '15 3 * * *' other true

@@ -28,6 +28,8 @@
 #ifndef TESTS_SERVER_H
 #define TESTS_SERVER_H
 
+#include <assert.h>
+
 #include "cmocka/notation.h"
 #include "cmocka/wait.h"
 

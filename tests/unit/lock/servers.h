@@ -8,12 +8,11 @@
 
 #include <stdio.h>
 
+#include "cmocka/reply_leaks.h"
 #include "cmocka/server.h"
 
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
-
-#include "reply_leaks.h"
 
 /* The instant MS after the beginning of a test. */
 #define AT(ms) ((STARTED_MS + (int64_t)(ms)) * DEADLINE_MS)

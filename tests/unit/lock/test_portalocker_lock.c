@@ -675,6 +675,7 @@ TEST(a_holder_follows_a_new_master_if_it_is_in_time_and_alone)
 		assert_run(LOCK_RELEASE, seats > 0 ? RESULT_OK : RESULT_LOST);
 		assert_commands(seats > 0 ? LOOK : "");
 		assert_int_equal(server_subscribers("old"), 0);
+		assert_false(session_is_open(ours()->former[0]));
 		close(copy);
 	}
 }

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * A session with the servers of server.h, and what its requests must come to.
- * List each test with CLIENT_TEST(), which also checks that nothing stays open.
+ * The hooks client_set_up and client_tear_down check that nothing is left over.
  */
 #ifndef CLIENT_H
 #define CLIENT_H
 
+#include "cmocka/reply_leaks.h"
 #include "cmocka/server.h"
 
 #include <fcntl.h>
@@ -181,6 +182,7 @@ client_set_up(void **state)
 {
 	(void)state;
 	server_reset();
+	reply_leaks = 0;
 	client.descriptors = client_count_descriptors();
 	return 0;
 }
@@ -191,7 +193,8 @@ client_tear_down(void **state)
 	(void)state;
 	client_close();
 	server_reset();
-	return client_count_descriptors() == client.descriptors ? 0 : -1;
+	return reply_leaks != 0 ||
+	       client_count_descriptors() != client.descriptors;
 }
 
 #endif

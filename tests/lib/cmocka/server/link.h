@@ -55,7 +55,7 @@ link_buffer(struct link *link, int delay_ms)
 		return &link->out;
 	if (count > 0 && due <= link->delayed[count - 1].due)
 		return &link->delayed[count - 1].bytes;
-	assert_true(count < COUNT(link->delayed));
+	assert(count < COUNT(link->delayed));
 	link->delayed[count].due = due;
 	link->delayed[count].bytes = (struct text){};
 	return &link->delayed[link->delayed_count++].bytes;

@@ -70,7 +70,7 @@ log_put_words(struct text *line, const struct reply *words)
 static struct request *
 log_add(int port, struct link *link, const struct reply *words)
 {
-	assert_true(server.log_count < COUNT(server.log));
+	assert(server.log_count < COUNT(server.log));
 	struct request *request = &server.log[server.log_count++];
 
 	*request = (struct request){

@@ -12,7 +12,7 @@ server_add(const struct rule *rules)
 
 	while (rules[count].to != nullptr)
 		count++;
-	assert_true(server.rule_count + count <= COUNT(server.rules));
+	assert(server.rule_count + count <= COUNT(server.rules));
 	while (count > 0)
 		server.rules[server.rule_count++] = rules[--count];
 }

@@ -13,10 +13,10 @@
 static struct link *
 sockets_accept(int fd, int port)
 {
+	assert(server.link_count < COUNT(server.links));
 	struct link *link = &server.links[server.link_count++];
 	int ends[2];
 
-	assert_true(server.link_count < COUNT(server.links));
 	assert_int_equal(
 	    socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends), 0);
 	assert_int_equal(dup2(ends[0], fd), fd);

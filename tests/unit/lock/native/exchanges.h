@@ -53,7 +53,7 @@ HELPER void assert_all_sent(void);
 void
 exchange(struct rule rule)
 {
-	assert_true(exchanges.count < COUNT(exchanges.expected));
+	assert(exchanges.count < COUNT(exchanges.expected));
 	exchanges.expected[exchanges.count++] = rule;
 }
 

@@ -3,15 +3,15 @@
  * Counts what hiredis has allocated and not yet freed: replies, and the readers
  * of sessions.  So a leak fails a test without a sanitizer, too.
  */
-#ifndef REPLY_LEAKS_H
-#define REPLY_LEAKS_H
+#ifndef TESTS_REPLY_LEAKS_H
+#define TESTS_REPLY_LEAKS_H
 
 #include <dlfcn.h>
 #include <hiredis/hiredis.h>
 
 static int reply_leaks;
 
-#define IN_HIREDIS(function) ((typeof(&function))dlsym(RTLD_NEXT, #function))
+#define IN_HIREDIS(function) ((typeof(function) *)dlsym(RTLD_NEXT, #function))
 
 redisReader *
 redisReaderCreate(void)

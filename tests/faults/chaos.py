@@ -27,7 +27,6 @@ processors, note when they were woken late; an overlap counts unless one of them
 """
 
 import argparse
-import asyncio
 import collections
 import math
 import os
@@ -51,7 +50,7 @@ from tools import checker, proxy  # noqa: E402
 from tools.children import die_with_parent, send  # noqa: E402
 from tools.metronome import Metronome, boottime  # noqa: E402
 from tools.overlap import is_due_to_stall  # noqa: E402
-from tools.program import BUILD, NETFLOCK, TOOLS, environment  # noqa: E402
+from tools.program import NETFLOCK, TOOLS, environment  # noqa: E402
 from tools.servers import wait_until  # noqa: E402
 
 CONTENDERS, LOCKS = 12, ("l0", "l1", "l2", "l3")
@@ -76,23 +75,25 @@ WITH_MARK = ["prlimit", f"--rss={MARK * 1024}:", "--"]
 class Nuisance(proxy.Proxy):
     """The proxy of the other tests, but what it does to a request is drawn."""
 
-    def __init__(self, server, log, lua, seed, disconnects):
-        super().__init__(server, log, lua, [])
+    def __init__(self, server, seed, disconnects):
+        super().__init__(server)
         self.random, self.disconnects = random.Random(seed), disconnects
 
-    def action(self, name):
-        action = self.draw(name)
-        return action if self.disconnects or action not in ("cut", "refuse") else ""
+    def actions(self, _connection, name, _text):
+        actions = "" if name == "connect" else self.draw(name)
+        if not actions or ("close" in actions and not self.disconnects):
+            return None
+        return proxy.parse_actions(actions)
 
     def draw(self, name):
         p = self.random.random()
         if name == "subscribe":  # lost is lost for 30 s there: not in so short a run
-            return "cut" if p < 0.03 else ""
+            return "forward; close" if p < 0.03 else ""
         if name.endswith("acquire") and p < 0.01:
-            return f"delay={TTL_MS}"  # too late to begin
+            return f"forward; delay {TTL_MS}"  # too late to begin
         if p < 0.06:
-            return f"delay={self.random.randint(5, 3 * IO_MS)}"
-        return "cut" if p < 0.08 else "lose" if p < 0.09 else "refuse" if p < 0.10 else ""
+            return f"forward; delay {self.random.randint(5, 3 * IO_MS)}"
+        return "forward; close" if p < 0.08 else "forward; mute" if p < 0.09 else "close" if p < 0.10 else ""
 
 
 def run_proxy(listen, server, seed, disconnects):
@@ -101,15 +102,9 @@ def run_proxy(listen, server, seed, disconnects):
     if pid:
         return pid
     die_with_parent()
-    made = Nuisance(server, os.devnull, os.path.join(BUILD, "lua"), seed, disconnects)
-
-    async def serve():
-        await made.load_scripts()
-        listener = await asyncio.start_unix_server(made.serve, listen, limit=1 << 20, backlog=256)
-        async with listener:
-            await listener.serve_forever()
-
-    asyncio.new_event_loop().run_until_complete(serve())
+    made = Nuisance(server, seed, disconnects)
+    made.load_scripts()
+    made.serve(proxy.listen(listen)[0])
     os._exit(0)
 
 

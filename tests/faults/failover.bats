@@ -4,7 +4,7 @@
 # The address leads to another server from now on: a replica was promoted, and the old master lives on as its replica.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2016
 load ../lib/bats/common
-load ../lib/bats/second
+load ../lib/bats/several
 
 setup_file() {
 	common_setup_file
@@ -16,12 +16,12 @@ setup() {
 	DB=$BATS_TEST_TMPDIR/db
 	ln -s "$SERVER_DIR/s" "$DB"
 	export NETFLOCK_URL=unix://$DB
-	second_server --replicaof 127.0.0.1 "$SERVER_PORT"
-	wait_until second_follows
+	node second --replicaof 127.0.0.1 "$SERVER_PORT"
+	wait_until follows_its_master second
 }
 teardown() {
 	$R REPLICAOF NO ONE >/dev/null
-	second_end
+	nodes_end
 	common_teardown
 }
 
@@ -29,7 +29,7 @@ teardown() {
 # those that only listen; nobody else cuts any.
 fail_over() {
 	local kind
-	$RS REPLICAOF NO ONE >/dev/null
+	on second REPLICAOF NO ONE >/dev/null
 	$R REPLICAOF 127.0.0.1 1 >/dev/null
 	ln -sfn "$BATS_TEST_TMPDIR/second/s" "$DB"
 	for kind; do $R CLIENT KILL TYPE "$kind" >/dev/null; done
@@ -41,7 +41,7 @@ fail_over() {
 	background "$NETFLOCK" "$lock" -- true
 	wait_for_waiters 1
 	fail_over normal
-	wait_until second_is_listened_to 2
+	wait_until listening_at second 2
 	began=$(now)
 	release_holder
 	assert_status 0
@@ -55,8 +55,8 @@ fail_over() {
 	hold "$lock" -t 10m
 	wait_until listened_to
 	fail_over normal
-	wait_until second_is_listened_to 1
-	try -u "$S" reset "$lock"
+	wait_until listening_at second 1
+	try -u "$(node_url second)" reset "$lock"
 	assert_status 0
 	# Long before the next renewal, after 10 s.
 	finish "$HOLDER"
@@ -71,7 +71,7 @@ listened_to() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
 	background "$NETFLOCK" "$lock" -- true
 	wait_for_waiters 1
 	fail_over
-	wait_until second_is_listened_to 2
+	wait_until listening_at second 2
 	release_holder
 	assert_status 0
 	finish
@@ -81,7 +81,7 @@ listened_to() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
 @test "a load balancer sends the subscription to another node of a cluster: the waiter subscribes where the lock is" {
 	local socket=$BATS_TEST_TMPDIR/balancer balancer
 	# Its second connection plays the wrong node.
-	background python3 "$TESTS/lib/tools/fakeredis.py" "$socket" --forward "$SERVER_DIR/s" \
+	background python3 "$TESTS/lib/tools/proxy.py" "$socket" --server "$SERVER_DIR/s" \
 		"@2 type => reply -MOVED 1 127.0.0.1:$SERVER_PORT" '@2 subscribe => reply *3\r\n$9\r\nsubscribe\r\n$1\r\nx\r\n:1'
 	balancer=$PID
 	wait_for_line "$OUT" balancer

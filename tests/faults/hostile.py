@@ -20,14 +20,13 @@ import sys
 import tempfile
 import threading
 import time
-import types
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.abspath(os.path.join(__file__, "../../lib")))
 from backends import BACKENDS  # noqa: E402
 from runner import pace  # noqa: E402
 from runner.tap import Tap  # noqa: E402
-from tools import fakeredis  # noqa: E402
+from tools import proxy  # noqa: E402
 from tools.program import BUILD, NETFLOCK, TOOLS  # noqa: E402
 
 # A sanitizer's own memory is not ours to count.
@@ -212,7 +211,7 @@ class Case:
 def rule(op, actions):
     op, _, nth = op.partition("#")
     head = f"evalsha {SHA[op]}" if op in SHA else {"first": ".*"}.get(op, op + " ")
-    made_rule = fakeredis.Rule(f"{head}{nth and '#' + nth} => lose")
+    made_rule = proxy.Rule(f"{head}{nth and '#' + nth} => lose")
     made_rule.actions = actions
     return made_rule
 
@@ -303,9 +302,9 @@ class Worker:
     """A server of its own, whose rules are those of the case at hand."""
 
     def __init__(self, path):
-        self.server = fakeredis.Server(types.SimpleNamespace(forward=None, rule=[], log=None))
+        self.server = proxy.Proxy()
         self.paths = [f"{path}.{n}" for n in range(max(backend.servers for backend in BACKENDS.values()))]
-        for listener, _ in map(fakeredis.listen, self.paths):
+        for listener, _ in map(proxy.listen, self.paths):
             threading.Thread(target=self.server.serve, args=(listener,), daemon=True).start()
 
     def run(self, case):

@@ -4,9 +4,9 @@
 # The network drops, rejects, loses or goes away: the server is on the left side of it, and the client on the right one.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2314,SC2251,SC2086
 load ../lib/bats/common
+load ../lib/bats/several
 load ../lib/bats/clock
 load ../lib/bats/process
-load ../lib/bats/second
 load sides
 
 setup_file() {
@@ -44,7 +44,7 @@ teardown() {
 	# Whose farewell was lost is not known to have gone.
 	$R CLIENT KILL TYPE normal SKIPME yes >/dev/null
 	$R CLIENT KILL TYPE pubsub >/dev/null
-	second_end
+	nodes_end
 	$R CONFIG SET bind 0.0.0.0 >/dev/null
 	common_teardown
 }
@@ -282,10 +282,10 @@ print(subprocess.call(sys.argv[1:], stderr=subprocess.DEVNULL), open(f"/proc/sel
 replica_beside() {
 	local SERVER_IN=$IN_LEFT
 	$R CONFIG SET bind 10.9.0.1 >/dev/null
-	second_server --replicaof 10.9.0.1 6379 --bind 10.9.0.2 --port 6379 --protected-mode no --repl-diskless-sync-delay 0
-	wait_until second_follows
+	node second --replicaof 10.9.0.1 6379 --bind 10.9.0.2 --port 6379 --protected-mode no --repl-diskless-sync-delay 0
+	wait_until follows_its_master second
 }
-second_has() { [ "$($RS EXISTS "$1")" = 1 ]; }
+second_has() { [ "$(on second EXISTS "$1")" = 1 ]; }
 name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 
 @test "the name moves to a copy, and the old server stays a master: holders and waiters follow before a lease is over" {
@@ -298,9 +298,9 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	background "$NETFLOCK" -u redis://db $TERMS "$lock" -- true
 	wait_for_waiters 1
 	wait_until second_has "$lock"
-	$RS REPLICAOF NO ONE >/dev/null
+	on second REPLICAOF NO ONE >/dev/null
 	name_leads_to 10.9.0.2
-	wait_until second_is_listened_to 2
+	wait_until listening_at second 2
 	let_pass $((2 * TTL))
 	try -u redis://db -n "$lock" -- true
 	assert_status 75
@@ -318,7 +318,7 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 @test "the name moves to another master, where no subscription can follow: a portalocker holder is stopped" {
 	replica_beside
 	hold "$lock" -u redis://db $TERMS --protocol portalocker
-	$RS REPLICAOF NO ONE >/dev/null
+	on second REPLICAOF NO ONE >/dev/null
 	name_leads_to 10.9.0.2
 	finish "$HOLDER"
 	assert_status 76
@@ -329,7 +329,7 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	local CLOCKSHIM=$BATS_TEST_TMPDIR/clock
 	cd "$BATS_TEST_TMPDIR"
 	replica_beside
-	$RS REPLICAOF NO ONE >/dev/null
+	on second REPLICAOF NO ONE >/dev/null
 	echo '@yearly true' >crontab
 	step 0
 	write_clock_wrapper shifted "$LOCAL" "$CLOCKSHIM"
@@ -339,7 +339,7 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	let_pass 1500
 	step 60000
 	kill -WINCH "$PID"
-	wait_until has_roster "$RS"
+	wait_until has_roster "on second"
 	kill "$PID"
 	finish
 }
@@ -380,11 +380,11 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	hold "$lock" -u redis://db $TERMS
 	background "$NETFLOCK" -u redis://db "$lock" -- true
 	wait_for_waiters 1
-	$RS REPLICAOF NO ONE >/dev/null
+	on second REPLICAOF NO ONE >/dev/null
 	$R REPLICAOF 10.9.0.2 6379 >/dev/null
 	printf '10.9.0.2 db\n' >"$BATS_FILE_TMPDIR/hosts"
 	$R CLIENT KILL TYPE normal >/dev/null
-	wait_until second_is_listened_to 2
+	wait_until listening_at second 2
 	release_holder
 	assert_status 0
 	finish
@@ -398,10 +398,10 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	hold "$lock" -u redis://db $TERMS
 	background "$NETFLOCK" -u redis://db $TERMS "$lock" -- true
 	wait_for_waiters 1
-	$RS REPLICAOF NO ONE >/dev/null
+	on second REPLICAOF NO ONE >/dev/null
 	printf '10.9.0.2 db\n' >"$BATS_FILE_TMPDIR/hosts"
 	server_stop
-	wait_until second_is_listened_to 2 || { server_cont; return 1; }
+	wait_until listening_at second 2 || { server_cont; return 1; }
 	server_cont
 	release_holder
 	assert_status 0
@@ -412,7 +412,7 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 @test "the name changes only after a waiter has failed to subscribe at the hung server: it follows the name" {
 	local SERVER_IN=$IN_LEFT
 	$R CONFIG SET bind 10.9.0.1 >/dev/null
-	second_server --bind 10.9.0.2 --port 6379 --protected-mode no
+	node second --bind 10.9.0.2 --port 6379 --protected-mode no
 	netflock acquire -u redis://db -t "$(stretch 1500)ms" "$lock" >/dev/null
 	background "$NETFLOCK" -u redis://db --io-timeout "$(lasting 100)ms" --connect-timeout "$(lasting 200)ms" "$lock" -- true
 	wait_for_waiters 1

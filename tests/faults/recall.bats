@@ -182,14 +182,13 @@ waited() {
 
 @test "a holder subscribes again if the server has lost its subscription without a word" {
 	# The proxy confirms the first subscription itself, and so must answer what precedes it.
-	proxy client:1+:say=+OK type:1:say=+none $'subscribe:1:say=*1\r\n+subscribe'
+	proxy 'client#1+ => reply +OK' 'type#1 => reply +none' $'subscribe#1 => reply *1\r\n+subscribe'
 	hold "$lock" -u "$PROXY" -t "$(lasting 3000)ms"
 	wait_until subscriptions_are 1
 	assert_equal "$(asked subscribe)" 2 subscriptions
 	release_holder
 	assert_equal "$status:$(holder_stderr)" 0:
 	proxy_end
-	finish "$PROXY_PID"
 }
 
 @test "a call that waits after a flush runs when the holder has ended" {

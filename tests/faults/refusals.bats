@@ -6,7 +6,7 @@
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2314,SC2251,SC2086
 load ../lib/bats/common
 load ../lib/bats/process
-load ../lib/bats/fake
+load ../lib/bats/proxy
 
 setup_file() {
 	# What is mounted for it goes with it.
@@ -213,8 +213,7 @@ is_dead_in_time_after() {
 	wait_until renewing
 	$R DEBUG POPULATE 200 x 100 >/dev/null
 	$R SAVE >/dev/null
-	server_kill
-	echo "start --key-load-delay 5000 --loading-process-events-interval-bytes 1024" >"$SERVER_DIR/control"
+	relaunch_server "$SERVER_DIR" --key-load-delay 5000 --loading-process-events-interval-bytes 1024
 	wait_until holder_said not-renewed
 	wait_until holder_said renewed
 	release_holder "$HOLDER" 5
@@ -291,9 +290,9 @@ release_is_refused() {
 }
 
 @test "a waiter whose connection ended while the server is full: it gets the lock, though such a server may refuse to tell it" {
-	fake 'subscribe#2+ => reply -OOM command not allowed when used memory > '\''maxmemory'\''.' # as Redis from 8.6 on
+	proxy 'subscribe#2+ => reply -OOM command not allowed when used memory > '\''maxmemory'\''.' # as Redis from 8.6 on
 	hold "$lock" $TERMS
-	background "$NETFLOCK" -u "$FAKE" "$lock" -- echo next
+	background "$NETFLOCK" -u "$PROXY" "$lock" -- echo next
 	local waiter=$PID out=$OUT
 	wait_for_waiters 1
 	$R CONFIG SET maxmemory 1 >/dev/null
@@ -304,7 +303,7 @@ release_is_refused() {
 	$R CONFIG SET maxmemory 0 >/dev/null
 	assert_status 0
 	assert_equal "$(cat "$out")" next
-	fake_ends
+	proxy_end
 	assert_free
 }
 both_listen() { [ "$($R PUBSUB CHANNELS "netflock:{$lock}:*" | wc -l)" = 2 ]; }

@@ -12,7 +12,7 @@ teardown() {
 }
 
 @test "the reply to the first request is lost with its connection: netflock asks again and has the lock" {
-	proxy acquire:1:cut
+	proxy 'acquire#1 => forward; close'
 	try -u "$PROXY" "$lock" -- echo ran
 	assert_status 0
 	assert_output ran
@@ -24,7 +24,7 @@ teardown() {
 
 @test "the reply to the first request never comes: 69 in time, and no lock is left behind" {
 	local began
-	proxy acquire:1:lose
+	proxy 'acquire#1 => forward; mute'
 	began=$(now)
 	try -u "$PROXY" --connect-timeout 300ms "$lock" -- echo ran
 	assert_status 69
@@ -37,7 +37,7 @@ teardown() {
 }
 
 @test "TERM while the reply to the first request is outstanding: nothing is left behind" {
-	proxy acquire:1:lose
+	proxy 'acquire#1 => forward; mute'
 	background "$NETFLOCK" -u "$PROXY" "$lock" -- true
 	wait_until lock_is_held
 	kill "$PID"
@@ -54,7 +54,7 @@ patient_terms() {
 
 @test "a reply that comes too late for the lease: the command is not started, and the lock is given back" {
 	patient_terms 1600 100 100
-	proxy acquire:1:delay=$((TERM_AT + 60)) acquire:2+:say=-LOADING
+	proxy "acquire#1 => forward; delay $((TERM_AT + 60))" 'acquire#2+ => reply -LOADING'
 	try -u "$PROXY" -n $TERMS "$lock" -- echo ran
 	assert_status 69
 	assert_output ""
@@ -65,7 +65,7 @@ patient_terms() {
 @test "a lock whose grant came too late is given back long before it would run out" {
 	local began
 	patient_terms 6000 3600 100
-	proxy acquire:1:delay=$((TERM_AT + 120)) acquire:2+:say=-LOADING
+	proxy "acquire#1 => forward; delay $((TERM_AT + 120))" 'acquire#2+ => reply -LOADING'
 	background "$NETFLOCK" -u "$PROXY" -w $((TERM_AT * 2))ms $TERMS "$lock" -- echo ran
 	wait_until asked_at_least acquire 2
 	began=$(now)
@@ -78,7 +78,7 @@ patient_terms() {
 
 @test "a reply that comes too late for the lease, then one in time: the command runs under a lock of its own" {
 	patient_terms 1600 100 100
-	proxy acquire:1:delay=$((TERM_AT + 60))
+	proxy "acquire#1 => forward; delay $((TERM_AT + 60))"
 	try -u "$PROXY" $TERMS "$lock" -- sh -c 'echo $NETFLOCK_TOKEN; '"$R"' --raw get netflock:{$NETFLOCK_NAME} | head -1 | cut -d" " -f7'
 	assert_status 0
 	assert_equal "$(sed -n 2p <<<"$output")" "$(head -1 <<<"$output")" holder
@@ -88,7 +88,7 @@ patient_terms() {
 @test "after a grant that came too late netflock asks under another token: a late release cannot hit it" {
 	local first
 	patient_terms 1600 100 100
-	proxy acquire:1:delay=$((TERM_AT + 60))
+	proxy "acquire#1 => forward; delay $((TERM_AT + 60))"
 	background "$NETFLOCK" -u "$PROXY" $TERMS "$lock" -- sh -c 'echo "$NETFLOCK_TOKEN"'
 	wait_until lock_is_held
 	first=$(lock_text | lock_word 7)
@@ -101,7 +101,7 @@ patient_terms() {
 @test "the confirmation of a grant comes too late: the command is not started under it, but under a later one" {
 	hold "$lock"
 	terms 1800 0 900
-	proxy acquire:3:delay=$((TTL - 100))
+	proxy "acquire#3 => forward; delay $((TTL - 100))"
 	background "$NETFLOCK" -u "$PROXY" $TERMS "$lock" -- echo ran
 	wait_for_waiters 1
 	release_holder
@@ -115,7 +115,7 @@ patient_terms() {
 
 @test "the queue request is lost with its connection: the waiter keeps its place" {
 	hold "$lock"
-	proxy acquire:2:cut
+	proxy 'acquire#2 => forward; close'
 	background "$NETFLOCK" -u "$PROXY" "$lock" -- echo first
 	local first=$PID out=$OUT
 	wait_until asked_at_least acquire 3
@@ -132,7 +132,7 @@ patient_terms() {
 
 @test "the reply to the confirmation is lost: the waiter asks again and runs once" {
 	hold "$lock"
-	proxy renew:1:cut
+	proxy 'renew#1 => forward; close'
 	background "$NETFLOCK" -u "$PROXY" "$lock" -- echo ran
 	wait_for_waiters 1
 	release_holder
@@ -144,7 +144,7 @@ patient_terms() {
 }
 
 @test "the connection breaks during a renewal: the next one is in time, and nobody needs to know" {
-	proxy renew:2:cut
+	proxy 'renew#2 => forward; close'
 	terms 1500 100 150
 	hold "$lock" -u "$PROXY" $TERMS
 	wait_until asked_at_least renew 4
@@ -155,7 +155,7 @@ patient_terms() {
 }
 
 @test "the reply to a renewal is lost: the command does not notice" {
-	proxy renew:2:lose
+	proxy 'renew#2 => forward; mute'
 	terms 1500 100 150
 	hold "$lock" -u "$PROXY" $TERMS
 	wait_until asked_at_least renew 5
@@ -166,7 +166,7 @@ patient_terms() {
 }
 
 @test "renewals are refused for a while: one warning, one all clear, the command unharmed" {
-	proxy renew:2:say=-OOM renew:3:say=-LOADING renew:4:say=-MISCONF renew:5:refuse
+	proxy 'renew#2 => reply -OOM' 'renew#3 => reply -LOADING' 'renew#4 => reply -MISCONF' 'renew#5 => close'
 	terms 3000 100
 	hold "$lock" -u "$PROXY" $TERMS
 	wait_until asked_at_least renew 7
@@ -177,7 +177,7 @@ patient_terms() {
 }
 
 @test "every renewal fails: the command is dead before the lease ends, 76, and the lock is not taken back" {
-	proxy renew:1+:lose
+	proxy 'renew#1+ => forward; mute'
 	terms 1500 200 100
 	background "$NETFLOCK" -u "$PROXY" $TERMS "$lock" -- "$TOOLS/beat" -t "$BATS_TEST_TMPDIR/beats"
 	finish
@@ -193,7 +193,7 @@ patient_terms() {
 @test "the lease counts from the sending of a renewal, not from its reply" {
 	# Each reply of a renewal is late by nearly the I/O timeout, the last one never comes.
 	terms 1500 100 400
-	proxy renew:1:delay=$((IO_TIMEOUT * 7 / 8)) renew:2+:lose
+	proxy "renew#1 => forward; delay $((IO_TIMEOUT * 7 / 8))" 'renew#2+ => forward; mute'
 	background "$NETFLOCK" -u "$PROXY" $TERMS "$lock" -- "$TOOLS/beat" -t "$BATS_TEST_TMPDIR/beats"
 	finish
 	assert_status 76
@@ -205,7 +205,7 @@ patient_terms() {
 }
 
 @test "the reply to the release is lost: the command's status, without a word" {
-	proxy release:1:cut
+	proxy 'release#1 => forward; close'
 	try -u "$PROXY" "$lock" -- sh -c 'exit 3'
 	assert_status 3
 	assert_silent
@@ -214,14 +214,14 @@ patient_terms() {
 }
 
 @test "the reply to the release is lost and the lock is kept for --min-hold: no loss either" {
-	proxy release:1:cut
+	proxy 'release#1 => forward; close'
 	try -u "$PROXY" --min-hold 300ms "$lock" -- sh -c 'exit 3'
 	assert_status 3
 	assert_silent
 }
 
 @test "the reply to the release never comes: it is asked again" {
-	proxy release:1:lose
+	proxy 'release#1 => forward; mute'
 	terms 6000 100 200
 	try -u "$PROXY" $TERMS "$lock" -- true
 	assert_status 0
@@ -230,7 +230,7 @@ patient_terms() {
 }
 
 @test "somebody else has the lock by the time a lost release is repeated: still a success" {
-	proxy "release:1:hold=$BATS_TEST_TMPDIR/go" release:2+:cut
+	proxy "release#1 => forward; hold $BATS_TEST_TMPDIR/go" 'release#2+ => forward; close'
 	background "$NETFLOCK" -u "$PROXY" --io-timeout 300ms "$lock" -- true
 	wait_until asked_at_least release 1
 	hold "$lock"
@@ -294,7 +294,7 @@ patient_terms() {
 two_listen() { [ "$($R PUBSUB CHANNELS "netflock:*" | wc -l)" -ge 3 ]; }
 
 @test "who may not subscribe can hold a lock, and does not hammer at the server" {
-	proxy subscribe:1+:say=-NOPERM
+	proxy 'subscribe#1+ => reply -NOPERM'
 	terms 2400
 	hold "$lock" -u "$PROXY" $TERMS
 	wait_until asked_at_least renew 3
@@ -305,7 +305,7 @@ two_listen() { [ "$($R PUBSUB CHANNELS "netflock:*" | wc -l)" -ge 3 ]; }
 }
 
 @test "subscriptions that nobody answers do not cost the lock: every renewal comes in time" {
-	proxy subscribe:1+:lose
+	proxy 'subscribe#1+ => forward; mute'
 	terms 1500 100 500
 	try -u "$PROXY" $TERMS "$lock" -- sleep $((8 * RENEWAL))e-3
 	assert_status 0
@@ -315,7 +315,7 @@ two_listen() { [ "$($R PUBSUB CHANNELS "netflock:*" | wc -l)" -ge 3 ]; }
 }
 
 @test "the keeper dies while it releases: the front does, with the run and --min-hold" {
-	proxy 'release:1:say=$100' # not executed, and the rest of the reply never comes
+	proxy 'release#1 => reply $100' # not executed, and the rest of the reply never comes
 	background "$NETFLOCK" -u "$PROXY" --ttl 10m --io-timeout 1m --min-hold 1m "$lock" -- sh -c 'exit 7'
 	wait_until asked_at_least release 1
 	kill -KILL "$(cut -d' ' -f1 "/proc/$PID/task/$PID/children")"
@@ -327,7 +327,7 @@ two_listen() { [ "$($R PUBSUB CHANNELS "netflock:*" | wc -l)" -ge 3 ]; }
 }
 
 @test "a subscription whose connection breaks, again and again, leaves the connection alone that renews" {
-	proxy subscribe:1+:refuse
+	proxy 'subscribe#1+ => close'
 	terms 2400
 	hold "$lock" -u "$PROXY" $TERMS
 	wait_until asked_at_least subscribe 3
@@ -352,7 +352,7 @@ two_listen() { [ "$($R PUBSUB CHANNELS "netflock:*" | wc -l)" -ge 3 ]; }
 }
 
 @test "the reply to a reset is lost: it is said who has lost the lock" {
-	proxy reset:1:cut
+	proxy 'reset#1 => forward; close'
 	hold "$lock"
 	try -u "$PROXY" reset --now "$lock"
 	assert_status 0

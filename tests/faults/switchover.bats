@@ -27,7 +27,7 @@ teardown() {
 	common_teardown
 }
 
-# The action of fakeredis.py that replies with these words.
+# The action of proxy.py that replies with these words.
 array() {
 	local word
 	printf 'reply *%d' $#
@@ -40,7 +40,7 @@ names() {
 }
 # scripted RULE...: one more Sentinel in $NETFLOCK_URL.
 scripted() {
-	background python3 "$TESTS/lib/tools/fakeredis.py" 127.0.0.1:0 "$@"
+	background python3 "$TESTS/lib/tools/proxy.py" 127.0.0.1:0 "$@"
 	FAKES+=("$PID")
 	wait_for_line "$OUT" :
 	SENTINELS+=,$(head -1 "$OUT")

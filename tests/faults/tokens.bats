@@ -35,7 +35,7 @@ overtake() {
 }
 
 @test "a reply that comes after the lease does not delete the next holder's key" {
-	proxy "key_acquire:1:hold=$GO"
+	proxy "key_acquire#1 => forward; hold $GO"
 	background "$NETFLOCK" -u "$PROXY" $AS $TERMS -n "$lock" -- true
 	overtake
 	assert_status 75
@@ -43,7 +43,7 @@ overtake() {
 }
 
 @test "a confirmation that comes after the lease does not take the next holder's key for ours" {
-	proxy "subscribe:2:until=$GO"
+	proxy "subscribe#2 => hold $GO; forward"
 	background "$NETFLOCK" acquire -u "$PROXY" $AS $TERMS -n --pid "$SCRIPT" "$lock"
 	overtake
 	assert_status 75
@@ -80,7 +80,7 @@ overtake() {
 }
 
 @test "a release without a reply, after which the key is gone, is no silent success" {
-	proxy key_release:1:cut
+	proxy 'key_release#1 => forward; close'
 	try -u "$PROXY" $AS "$lock" -- true
 	assert_status 0
 	assert_stderr_matches "cannot release the lock: .* it may have been lost"

@@ -13,7 +13,7 @@ teardown() {
 }
 
 @test "redis-py: a reply that is lost costs nobody the lock" {
-	proxy eval:1:cut eval:3:cut
+	proxy 'eval$#1 => forward; close' 'eval$#3 => forward; close'
 	try -u "$PROXY" --protocol redis-py "$lock" -- true
 	assert_status 0
 	assert_silent

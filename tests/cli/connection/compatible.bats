@@ -4,7 +4,7 @@
 # Managed services, proxies and servers that imitate Redis (docs/guarantees.md), emulated in front of a real server.
 # shellcheck disable=SC2154,SC2016
 load ../../lib/bats/common
-load ../../lib/bats/fake
+load ../../lib/bats/proxy
 
 setup() {
 	common_setup
@@ -12,7 +12,7 @@ setup() {
 	$R SCRIPT FLUSH >/dev/null
 }
 teardown() {
-	fake_ends
+	proxy_end
 	server_set maxmemory 0 maxmemory-policy noeviction
 	common_teardown
 }
@@ -25,17 +25,17 @@ assert_finding() {
 }
 # assert_refused MESSAGE [OPTION]...: run and doctor give this reason.
 assert_refused() {
-	try -u "$FAKE" "${@:2}" "$lock" -- true
+	try -u "$PROXY" "${@:2}" "$lock" -- true
 	assert_status 69
 	assert_said_only lock-not-run trouble=@"$1"
-	try doctor -u "$FAKE" "${@:2}"
+	try doctor -u "$PROXY" "${@:2}"
 	assert_status 1
 	assert_finding '(run|server)' problem "$1"
 }
 # assert_hands_over [OPTION]...: a waiter gets the lock after its holder.
 assert_hands_over() {
-	hold "$lock" -u "$FAKE" "$@"
-	background "$NETFLOCK" -v -u "$FAKE" "$@" "$lock" -- true
+	hold "$lock" -u "$PROXY" "$@"
+	background "$NETFLOCK" -v -u "$PROXY" "$@" "$lock" -- true
 	local waiter=$PID
 	wait_for_line "$ERR" waiting
 	release_holder
@@ -45,28 +45,30 @@ assert_hands_over() {
 }
 
 @test "Dragonfly: every script that is sent allows undeclared keys in its first line" {
-	local protocol log=$BATS_TEST_TMPDIR/requests
-	fake --log "$log"
+	local protocol
+	proxy
+	$R SCRIPT FLUSH >/dev/null
 	for protocol in netflock redis-py python-redis-lock portalocker; do
-		hold "$lock" -u "$FAKE" --protocol $protocol
-		try status -u "$FAKE" --protocol $protocol "$lock"
+		hold "$lock" -u "$PROXY" --protocol $protocol
+		try status -u "$PROXY" --protocol $protocol "$lock"
 		assert_status 0
 		release_holder
 		assert_status 0
-		try doctor -u "$FAKE" --protocol $protocol
+		try doctor -u "$PROXY" --protocol $protocol
 		assert_status 0
 	done
-	try reset -u "$FAKE" "$lock"
-	assert_between "$(grep -c '^[0-9]* EVAL --!df flags=allow-undeclared-keys\\n' "$log")" 10 100 scripts
+	try reset -u "$PROXY" "$lock"
+	assert_between "$(grep -c '^[a-z_]* EVAL --!df flags=allow-undeclared-keys\\n' "$ASKED")" 10 100 scripts
 	# The test for the permission +eval is no script: the server rejects its arguments.
-	assert_equal "$(grep '^[0-9]* EVAL ' "$log" | grep -vE 'EVAL (--!df flags=allow-undeclared-keys\\n|return none$)')" ""
+	assert_equal "$(grep '^[a-z_]* EVAL ' "$ASKED" | grep -vE 'EVAL (--!df flags=allow-undeclared-keys\\n|return none$)')" ""
 }
 
 @test "TIME is refused in scripts: run and doctor name it, and redis-py works" {
 	local call
 	# The errors of a forbidden command, an unknown one, and a wrong call, which stands for any other text.
 	for call in "'SAVE'" "'NOTIME'" "'TIME','x'"; do
-		fake "eval => rewrite 'TIME' $call"
+		proxy "eval => rewrite 'TIME' $call"
+		$R SCRIPT FLUSH >/dev/null
 		assert_refused refuses-time
 		assert_finding status warning has-no-command command=time
 	done
@@ -76,8 +78,8 @@ assert_hands_over() {
 @test "TIME is refused outside scripts only: doctor finds that run works" {
 	local refusal
 	for refusal in "reply -ERR unknown command 'time'" close; do
-		fake "time => $refusal"
-		try doctor -u "$FAKE"
+		proxy "time => $refusal"
+		try doctor -u "$PROXY"
 		assert_status 0
 		assert_finding run ok has-all-rights
 	done
@@ -86,8 +88,8 @@ assert_hands_over() {
 @test "SUBSCRIBE is refused: a waiter and doctor name it, and -n and redis-py work" {
 	local refusal
 	for refusal in "reply -unsupported command 'subscribe'" 'reply -ERR not offered here' close; do
-		fake "subscribe => $refusal"
-		hold "$lock" -u "$FAKE" -n
+		proxy "subscribe => $refusal"
+		hold "$lock" -u "$PROXY" -n
 		assert_refused refuses-subscribe
 		release_holder
 		assert_status 0
@@ -98,30 +100,30 @@ assert_hands_over() {
 
 @test "a proxy closes the connection at CLIENT SETNAME: run and doctor name it, and the command does not run" {
 	local protocol
-	fake 'client|hello|select => close'
+	proxy 'client|hello|select => close'
 	for protocol in netflock redis-py portalocker; do
 		assert_refused refuses-setname --protocol $protocol
 	done
-	try -u "$FAKE?db=2" "$lock" -- echo ran
+	try -u "$PROXY?db=2" "$lock" -- echo ran
 	assert_status 69
 	assert_said_only lock-not-run trouble=@refuses-setname
 	assert_output ""
 }
 
 @test "such a proxy counts as unreachable, so that --fallback applies" {
-	fake 'client|hello|select => close'
-	try -u "$FAKE" --fallback "$NETFLOCK_URL" "$lock" -- echo ran
+	proxy 'client|hello|select => close'
+	try -u "$PROXY" --fallback "$NETFLOCK_URL" "$lock" -- echo ran
 	assert_status 0
 	assert_output ran
 	assert_stderr_matches 'refuses CLIENT SETNAME.*falling back'
 }
 
 @test "connections that are closed for a while are retried, and no command is blamed" {
-	fake 'client#1 => close' 'client#1 => close' 'client#1 => close'
-	try -u "$FAKE" "$lock" -- true
+	proxy 'client#1-3 => close'
+	try -u "$PROXY" "$lock" -- true
 	assert_status 0
-	fake '.* => close'
-	try -u "$FAKE" --connect-timeout "$(lasting 200)ms" "$lock" -- true
+	proxy '.* => close'
+	try -u "$PROXY" --connect-timeout "$(lasting 200)ms" "$lock" -- true
 	assert_status 69
 	assert_said_only lock-not-run trouble=@closed
 }
@@ -131,8 +133,8 @@ assert_hands_over() {
 	server_set maxmemory 1gb maxmemory-policy volatile-lru
 	for rule in "config => reply -ERR unknown command 'CONFIG'" 'config => reply -NOPERM no' 'config => close' \
 		'config set => reply -ERR not offered here'; do
-		fake "$rule"
-		try doctor -u "$FAKE"
+		proxy "$rule"
+		try doctor -u "$PROXY"
 		assert_finding eviction problem evicts-managed policy=volatile-lru
 		[[ $output != *CONFIG\ [SR]* ]] || fail "$rule:" "$output"
 	done

@@ -5,7 +5,7 @@
 # shellcheck disable=SC2154,SC2034,SC2314,SC2016,SC2030,SC2031,SC2086,SC2251
 load ../../lib/bats/common
 load ../../lib/bats/rights
-load ../../lib/bats/fake
+load ../../lib/bats/proxy
 load ../../lib/bats/certificates
 
 setup_file() {
@@ -24,7 +24,7 @@ setup() {
 	server_set appendonly yes appendfsync always
 }
 teardown() {
-	fake_ends
+	proxy_end
 	server_set appendonly no
 	server_shows good
 	$R ACL DELUSER jobs nf-run nf-status nf-reset nf-reset-all >/dev/null
@@ -85,14 +85,14 @@ assert_run_and_doctor_agree() {
 		"BUSY Redis is busy running a script." "OOM command not allowed" "ERR max number of clients reached"
 		"ERR unknown command 'EVALSHA', with args beginning with: " "ERR nobody has heard of this one" "WHATEVER new servers say")
 	for answer in "${answers[@]}"; do
-		fake "evalsha ([^n]|n[^o]) => reply -$answer"
-		assert_run_and_doctor_agree -u "$FAKE"
+		proxy "evalsha ([^n]|n[^o]) => reply -$answer"
+		assert_run_and_doctor_agree -u "$PROXY"
 	done
-	fake "evalsha => reply +OK"
-	assert_run_and_doctor_agree -u "$FAKE"
+	proxy "evalsha => reply +OK"
+	assert_run_and_doctor_agree -u "$PROXY"
 	# It takes a lock, but cannot give it back.
-	fake "evalsha#3+ => reply -MISCONF no"
-	doctor -q --connect-timeout "$(lasting 200)ms" -u "$FAKE"
+	proxy "evalsha#3+ => reply -MISCONF no"
+	doctor -q --connect-timeout "$(lasting 200)ms" -u "$PROXY"
 	assert_status 1
 }
 
@@ -136,12 +136,12 @@ assert_run_and_doctor_agree() {
 
 @test "a database that the user may not use is named, and not mistaken for missing commands (Valkey 9.1, emulated)" {
 	local denied='reply -NOPERM No permissions to access database'
-	fake "(eval|type|get|set|del|pexpire|h[gsd]|z|l|scan) => $denied" "select => $denied"
-	doctor -u "$FAKE"
+	proxy "(eval|type|get|set|del|pexpire|h[gsd]|z|l|scan) => $denied" "select => $denied"
+	doctor -u "$PROXY"
 	assert_status 1
 	assert_finding run problem refuses why=@no-database-right db=0 user=default
 	[[ $output != *lacks* ]] || fail "$output"
-	try -u "$FAKE?db=2" "$lock" -- true
+	try -u "$PROXY?db=2" "$lock" -- true
 	assert_status 77
 	assert_said_only lock-not-run trouble=@refuses why=@no-database-right db=2 user=default
 }
@@ -355,8 +355,8 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 }
 
 @test "what the server says of itself is escaped" {
-	fake 'hello => reply *4\r\n$6\r\nserver\r\n$8\r\n\x1b[31mabc\r\n$7\r\nversion\r\n$3\r\n9.9' 'info => reply -ERR no'
-	doctor -u "$FAKE"
+	proxy 'hello => reply *4\r\n$6\r\nserver\r\n$8\r\n\x1b[31mabc\r\n$7\r\nversion\r\n$3\r\n9.9' 'info => reply -ERR no'
+	doctor -u "$PROXY"
 	[[ $output != *$'\e'* ]] || fail "$output"
 	assert_finding server warning server-of-another-kind finding=@server-is kind='\x1b[31mabc' version=9.9 mode~'.*'
 }

@@ -4,7 +4,7 @@
 # Where doctor's findings come from: the connection, CONFIG or INFO, the options, several servers, a directory and PATH.
 # shellcheck disable=SC2154,SC2030,SC2031
 load ../../lib/bats/common
-load ../../lib/bats/fake
+load ../../lib/bats/proxy
 load ../../lib/bats/several
 
 setup() {
@@ -12,7 +12,7 @@ setup() {
 	cd -P "$BATS_TEST_TMPDIR" || return
 }
 teardown() {
-	fake_ends
+	proxy_end
 	nodes_end
 	server_set maxmemory 0
 	common_teardown
@@ -51,10 +51,10 @@ replies() {
 }
 
 @test "without HELLO and CONFIG, the facts come from INFO" {
-	fake 'hello|config => reply -ERR unknown command' "$(replies info redis_version:6.2.1 redis_mode:standalone role:slave master_host:db2 \
+	proxy 'hello|config => reply -ERR unknown command' "$(replies info redis_version:6.2.1 redis_mode:standalone role:slave master_host:db2 \
 		master_port:7 maxmemory:999 used_memory:420 maxclients:50 connected_clients:7 connected_slaves:3 \
 		maxmemory_policy:allkeys-lfu aof_enabled:1)" 'wait => reply :3'
-	doctor -u "$FAKE" --wait-replicas 2
+	doctor -u "$PROXY" --wait-replicas 2
 	assert_status 1
 	assert_finding ok server server-is kind=redis version=6.2.1 mode=standalone
 	assert_output_line "problem +role: slave of 'db2:7': it cannot grant locks; name the master"
@@ -67,10 +67,10 @@ replies() {
 
 @test "HELLO and CONFIG count where INFO lacks a number or disagrees" {
 	server_set maxmemory 99999999
-	fake 'config set => reply -ERR Unsupported CONFIG parameter: netflock-doctor' 'config get maxclients => reply *2\r\n+maxclients\r\n+60' \
+	proxy 'config set => reply -ERR Unsupported CONFIG parameter: netflock-doctor' 'config get maxclients => reply *2\r\n+maxclients\r\n+60' \
 		"$(replies info redis_version:1.0 redis_mode:sentinel role:slave maxmemory:unknown used_memory:25000000 connected_clients:0 \
 			maxmemory_policy:allkeys-lfu aof_enabled:1)"
-	doctor -u "$FAKE"
+	doctor -u "$PROXY"
 	assert_status 0
 	assert_finding ok server server-is mode=standalone
 	assert_finding ok role master
@@ -81,24 +81,24 @@ replies() {
 }
 
 @test "a server whose settings need no change is not asked whether they can be changed" {
-	fake --log requests 'config get appendonly => reply *2\r\n+appendonly\r\n+yes' 'config get appendfsync => reply *2\r\n+appendfsync\r\n+always' \
+	proxy 'config get appendonly => reply *2\r\n+appendonly\r\n+yes' 'config get appendfsync => reply *2\r\n+appendfsync\r\n+always' \
 		'config get no-appendfsync-on-rewrite#2 => reply *2\r\n+no-appendfsync-on-rewrite\r\n+yes' 'set => reply -OOM command not allowed'
-	doctor -u "$FAKE"
+	doctor -u "$PROXY"
 	assert_finding ok persistence logs-every-change when=always
 	assert_finding problem memory memory-full
-	assert_equal "$(grep -ciE '^[0-9]+ (config set|cluster|asking)' requests)" 0 "needless requests"
-	doctor -u "$FAKE"
+	assert_equal "$(grep -ciE '^[a-z]+ (config set|cluster|asking)' "$ASKED")" 0 "needless requests"
+	doctor -u "$PROXY"
 	assert_finding warning persistence logs-late setting=no-appendfsync-on-rewrite cure='no-appendfsync-on-rewrite no'
 }
 
 @test "in a cluster, its size and its timeout are judged against the URL and the lease" {
 	local takes='and a failover takes up to 42s \(cluster-node-timeout 20000\)'
-	fake 'hello => reply -ERR unknown command' "$(replies info redis_version:7.0.0 redis_mode:cluster)" \
+	proxy 'hello => reply -ERR unknown command' "$(replies info redis_version:7.0.0 redis_mode:cluster)" \
 		"$(replies 'cluster info' cluster_size:3)" 'config get cluster-node-timeout => reply *2\r\n+cluster-node-timeout\r\n+20000'
-	doctor -u "$FAKE"
+	doctor -u "$PROXY"
 	assert_finding warning server server-of-a-cluster finding=@server-is mode=cluster
 	assert_output_line "ok +outage: $(answer survives time=42s lease=52s), $takes"
-	doctor -u "$FAKE" --ttl 30s
+	doctor -u "$PROXY" --ttl 30s
 	assert_output_line "warning +outage: $(answer survives time=21s lease=30s), $takes; it would stop running jobs: .*"
 }
 

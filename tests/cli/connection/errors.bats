@@ -4,14 +4,14 @@
 # No server, not a server, or one that refuses: the right status, one clear line, nothing run, nothing left behind.
 # shellcheck disable=SC2086,SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034
 load ../../lib/bats/common
-load ../../lib/bats/second
+load ../../lib/bats/several
 
 setup_file() {
 	common_setup_file
 	server_tcp
 }
 teardown() {
-	second_end
+	nodes_end
 	[ -z "${LISTENER:-}" ] || kill "$LISTENER"
 	common_teardown
 }
@@ -143,57 +143,52 @@ run_on_localhost() {
 }
 
 @test "a replica" {
-	second_server --replicaof 127.0.0.1 "$(free_port)" --replica-serve-stale-data yes
-	fails 69 read-only -- --connect-timeout 300ms -u "$S" "$lock"
-	second_end
+	node second --replicaof 127.0.0.1 "$(free_port)" --replica-serve-stale-data yes
+	fails 69 read-only -- --connect-timeout 300ms -u "$(node_url second)" "$lock"
+	nodes_end
 }
 
 @test "a server that is loading its data: netflock waits for it as long as for a connection" {
 	needs_setting loading-process-events-interval-bytes
-	second_server --save "''"
-	$RS DEBUG POPULATE 3000 x 100 >/dev/null
-	$RS SAVE >/dev/null
-	kill -KILL "$SECOND"
-	echo "start --key-load-delay 500 --loading-process-events-interval-bytes 1024" >"$BATS_TEST_TMPDIR/second/control"
+	node second --save "''"
+	on second DEBUG POPULATE 3000 x 100 >/dev/null
+	on second SAVE >/dev/null
+	relaunch_server "$NODES_DIR/second" --key-load-delay 500 --loading-process-events-interval-bytes 1024
 	wait_until second_loads
-	fails 69 loading -- --connect-timeout 200ms -u "$S" "$lock"
-	try --connect-timeout 30s -u "$S" "$lock" -- echo ran
+	fails 69 loading -- --connect-timeout 200ms -u "$(node_url second)" "$lock"
+	try --connect-timeout 30s -u "$(node_url second)" "$lock" -- echo ran
 	assert_status 0
 	assert_output ran
 	assert_equal "$stderr" ""
-	second_end
+	nodes_end
 }
-second_loads() { [[ $($RS PING 2>&1) == *LOADING* ]]; }
+second_loads() { [[ $(on second PING 2>&1) == *LOADING* ]]; }
 
 @test "a full server refuses a new lock, but not the renewal, release and hand-over of the ones it has" {
-	second_server
+	node second
 	terms 1500 100
-	hold "$lock" -u "$S" $TERMS
-	background "$NETFLOCK" -u "$S" "$lock" -- echo next
+	hold "$lock" -u "$(node_url second)" $TERMS
+	background "$NETFLOCK" -u "$(node_url second)" "$lock" -- echo next
 	wait_until second_waits
-	$RS CONFIG SET maxmemory 1 >/dev/null
-	fails 69 full lock="other.$lock" -- --connect-timeout 300ms -u "$S" "other.$lock"
+	on second CONFIG SET maxmemory 1 >/dev/null
+	fails 69 full lock="other.$lock" -- --connect-timeout 300ms -u "$(node_url second)" "other.$lock"
 	release_holder
 	assert_status 0
 	assert_equal "$(holder_stderr)" ""
 	finish
 	assert_status 0
 	assert_equal "$(cat "$OUT")" next
-	second_end
+	nodes_end
 }
-second_waits() { [ "$($RS ZCARD "netflock:{$lock}:queue")" = 1 ]; }
+second_waits() { [ "$(on second ZCARD "netflock:{$lock}:queue")" = 1 ]; }
 
 @test "a Sentinel is named, and what to do" {
-	printf 'port 0\nunixsocket %s\n' "$BATS_TEST_TMPDIR/s" >"$BATS_TEST_TMPDIR/sentinel.conf"
-	background "$TESTS/lib/tools/redis-server.sh" "$BATS_TEST_TMPDIR/sentinel.conf" --sentinel
-	S=unix://$BATS_TEST_TMPDIR/s RS="redis-cli -s $BATS_TEST_TMPDIR/s"
-	wait_until second_answers
-	fails 78 sentinel -- -u "$S" "$lock"
-	try status -u "$S"
+	node a
+	sentinel second a
+	fails 78 sentinel -- -u "$(node_url second)" "$lock"
+	try status -u "$(node_url second)"
 	assert_status 78
 	assert_said_only sentinel-seen
-	kill "$PID"
-	finish
 }
 
 @test "a part of a lock is of another type: 78, and nobody has the lock" {
@@ -225,7 +220,7 @@ second_waits() { [ "$($RS ZCARD "netflock:{$lock}:queue")" = 1 ]; }
 @test "whether it is a TLS port is asked only where nobody ever answered" {
 	listen true
 	fails 69 lock-not-run trouble=@is-it-tls trouble=@closed -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
-	background /usr/bin/env python3 "$TESTS/lib/tools/fakeredis.py" 127.0.0.1:0 --forward "$SERVER_DIR/s" 'connect#2+ => close'
+	background /usr/bin/env python3 "$TESTS/lib/tools/proxy.py" 127.0.0.1:0 --server "$SERVER_DIR/s" 'connect#2+ => close'
 	wait_for_line "$OUT" ':[0-9]'
 	local fake=$PID
 	terms 2000 200 200

@@ -4,7 +4,7 @@
 # The server refuses the login that a URL inherits from a configuration file.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
 load ../../lib/bats/common
-load ../../lib/bats/fake
+load ../../lib/bats/proxy
 load ../../lib/bats/several
 
 setup_file() {
@@ -25,7 +25,7 @@ setup() {
 	inherit "$SERVER_TCP"
 }
 teardown() {
-	fake_ends
+	proxy_end
 	nodes_end
 	common_teardown
 }
@@ -72,11 +72,11 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 
 # Redis 7.2 and Valkey do not answer a refused AUTH while another reply is pending.
 @test "nothing is sent behind the default user's AUTH before its reply" {
-	fake --log requests 'auth secret => lose'
-	configure "${FAKE/\/\////app:secret@}"
-	try --url "${FAKE/\/\////:secret@}" --connect-timeout 300ms "$lock" echo ran
+	proxy 'auth secret => lose'
+	configure "${PROXY/\/\////app:secret@}"
+	try --url "${PROXY/\/\////:secret@}" --connect-timeout 300ms "$lock" echo ran
 	assert_status 69
-	assert_equal "$(cut -d ' ' -f 2- requests | grep -vxE 'connect|closed' | sort -u)" 'AUTH secret' requests
+	assert_equal "$(cut -d ' ' -f 2- "$ASKED" | sort -u)" 'AUTH secret' requests
 }
 
 @test "a wrong login that I give for the URL fails, although the server needs none" {

@@ -214,4 +214,4 @@ is_old_enough() { [ "$(on "$1" INFO server | tr -d '\r' | sed -n 's/^uptime_in_s
 	try --sentinel-password-file "$file" -n "$lock" -- true
 	assert_status 0
 }
-sentinel_with_password() { REDISCLI_AUTH=old sentinel x a 'requirepass old'; }
+sentinel_with_password() { REDISCLI_AUTH=old sentinel x a --requirepass old; }

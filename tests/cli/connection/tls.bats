@@ -141,7 +141,8 @@ fails_at_once() {
 @test "a Sentinel and its master may both speak TLS only, and whoever is not trusted is not asked" {
 	local port
 	tls_node m good
-	tls_sentinel s m good "sentinel monitor plain 127.0.0.1 $SERVER_PORT 2"
+	tls_sentinel s m good
+	on s SENTINEL MONITOR plain 127.0.0.1 "$SERVER_PORT" 2
 	port=$(port s)
 	NETFLOCK_URL=rediss+sentinel://localhost:$port/db
 	try "${CA[@]}" "$lock" -- echo ran

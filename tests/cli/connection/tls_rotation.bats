@@ -131,7 +131,7 @@ holder_ends_well() {
 	done
 	piped status -u "${urls# }" "$lock"
 	assert_equal "$status $stderr" "0 "
-	tls_sentinel s a good "tls-auth-clients yes"
+	tls_sentinel s a good --tls-auth-clients yes
 	piped run -u "rediss+sentinel://localhost:$(port s)/db" "$lock" -- echo ran
 	assert_equal "$status $output $stderr" "0 ran "
 	hold "$lock" "${FILES[@]}"

@@ -4,10 +4,10 @@
 # --if-unreachable: no server answers before the command starts.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load ../../lib/bats/common
-load ../../lib/bats/fake
+load ../../lib/bats/proxy
 
 teardown() {
-	fake_ends
+	proxy_end
 	$R CONFIG SET min-replicas-to-write 0 >/dev/null
 	common_teardown
 }
@@ -145,25 +145,25 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@
 	# A transient error, one that calls for another server, and a redirect that leads nowhere.  unit/redis/test_reply.c has the rest.
 	for answer in "LOADING Redis is loading the dataset in memory" "READONLY You can't write against a read only replica." \
 		"MOVED 1 127.0.0.1:$(free_port)"; do
-		fake "evalsha => reply -$answer"
-		try -u "$FAKE" --connect-timeout 100ms --if-unreachable run "$lock" -- echo ran
-		fake_ends
+		proxy "evalsha => reply -$answer"
+		try -u "$PROXY" --connect-timeout 100ms --if-unreachable run "$lock" -- echo ran
+		proxy_end
 		assert_status 69
 		assert_equal "$output" "" "what ran at '$answer'"
 		assert_stderr_lines 1
 	done
 	# Nor is what is no Redis server at all: the address is wrong.
-	fake 'connect => reply HTTP/1.1 400 Bad Request'
-	try -u "$FAKE" --connect-timeout 100ms --if-unreachable run "$lock" -- echo ran
-	fake_ends
+	proxy 'connect => reply HTTP/1.1 400 Bad Request'
+	try -u "$PROXY" --connect-timeout 100ms --if-unreachable run "$lock" -- echo ran
+	proxy_end
 	assert_status 69
 	assert_output ""
 }
 
 @test "who only accepts and hangs up, as a proxy without its server, has not answered" {
-	fake 'connect => close'
-	try -u "$FAKE" --connect-timeout 100ms --if-unreachable run "$lock" -- echo ran
-	fake_ends
+	proxy 'connect => close'
+	try -u "$PROXY" --connect-timeout 100ms --if-unreachable run "$lock" -- echo ran
+	proxy_end
 	assert_status 0
 	assert_output ran
 }

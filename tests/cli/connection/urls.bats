@@ -4,7 +4,6 @@
 # The URL of an application: its parameters, its secrets, and the settings that it overrides.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2030,SC2031
 load ../../lib/bats/common
-load ../../lib/bats/second
 
 setup_file() {
 	common_setup_file
@@ -16,7 +15,7 @@ setup() {
 	conf=$BATS_TEST_TMPDIR/conf
 }
 teardown() {
-	second_end
+	nodes_end
 	common_teardown
 }
 
@@ -74,12 +73,12 @@ refute_secret() { [[ $output$stderr != *hunter* ]] || fail "the password is in: 
 }
 
 @test "doctor checks the fallback, too" {
-	second_server
-	try doctor --fallback "$S"
+	node second
+	try doctor --fallback "$(node_url second)"
 	assert_status 0
 	assert_output_line 'ok +fallback: run: .*'
-	second_end
-	configure "fallback = $S"
+	nodes_end
+	configure "fallback = $(node_url second)"
 	try doctor
 	assert_status 1
 	assert_output_line "problem +fallback: reach: cannot connect to .*$conf:1"

@@ -28,7 +28,7 @@ prepare_edit() {
 # delay_batches MS: the proxy delays one reply in each batch.
 delay_batches() {
 	local rules
-	mapfile -t rules < <(seq -f "enlist:%g:delay=$1" 2 "$BATCH" $((STEPS * JOBS)))
+	mapfile -t rules < <(seq -f "enlist#%g => forward; delay $1" 2 "$BATCH" $((STEPS * JOBS)))
 	proxy "${rules[@]}"
 	DELAYS=${#rules[@]}
 }
@@ -54,13 +54,13 @@ standby_pass() { # TAKEOVERS
 	finish
 	assert_equal "$status:$(<"$ERR")" 0:
 	assert_noted 'a 02 03:17'
-	assert_equal "$(asked 'enlist delay=.*')" "$DELAYS" 'delayed batches'
+	assert_equal "$(asked 'enlist .* delay')" "$DELAYS" 'delayed batches'
 }
 
 check_stall() { # STEP
 	local request=$(($1 * 2 * BATCH - BATCH))
 	prepare_edit $((2 * BATCH))
-	proxy "enlist:$request:hold=$PWD/stopped"
+	proxy "enlist#$request => forward; hold $PWD/stopped"
 	clock 03:17
 	begin_edit
 	wait_until asked_at_least enlist "$request"

@@ -6,15 +6,14 @@
 load ../../lib/bats/common
 load ../../lib/bats/crontab
 load ../../lib/bats/certificates
-load ../../lib/bats/second
 
 teardown() {
-	second_end
+	nodes_end
 	common_teardown
 }
 
 conf() { (umask 077 && printf '%s\n' "$@" >new.conf) && mv new.conf netflock.conf; }
-on() { conf "url = $NETFLOCK_URL?db=$1" "${@:2}"; }
+use_database() { conf "url = $NETFLOCK_URL?db=$1" "${@:2}"; }
 loop() { background env -u NETFLOCK_URL NETFLOCK_CONFIG=netflock.conf "$NETFLOCK" --crontab "$FILE" --loop --ttl 1h "$@" shop; }
 # Here ./netflock.conf is the user's file, which may be missing.
 user_loop() { background env -u NETFLOCK_CONFIG XDG_CONFIG_HOME="$PWD" "$NETFLOCK" --crontab "$FILE" --loop shop; }
@@ -37,8 +36,8 @@ moves() { times_said "$ERR" server-changed; }
 
 @test "a loop moves to another server at the next minute, leaves the old one, and logs that once" {
 	each_minute
-	second_server --requirepass sesame
-	on 0
+	node second --requirepass sesame
+	use_database 0
 	loop
 	wait_until has_ended 1
 	conf "url = unix://:sesame@${S#unix://}"
@@ -70,10 +69,10 @@ moves() { times_said "$ERR" server-changed; }
 
 @test "defaults of jobs and the form of the log follow" {
 	crontab '* * * * * echo "${REDIS_URL:+shown}" >>seen'
-	on 0
+	use_database 0
 	REDIS_URL=$NETFLOCK_URL loop
 	wait_until has_ended 1
-	on 0 'scrub-env = yes' 'log = json'
+	use_database 0 'scrub-env = yes' 'log = json'
 	tick 03:16 2
 	stop
 	assert_equal "$(tr '\n' , <seen) $(tail -n +3 "$ERR" | jq -r .event | xargs)" 'shown,, started ended other'
@@ -84,11 +83,11 @@ moves() { times_said "$ERR" server-changed; }
 	roster() { $R HGET 'netflock:{shop/}:freed:#roster' members; }
 	has_visited() { [ "$(roster)" != "${before:-}" ]; }
 	crontab "$(entry job '0 0 * * *')"
-	on 0
+	use_database 0
 	loop -v --fallback "rediss://127.0.0.1:$(free_port)?ssl_cert_reqs=none"
 	wait_until has_visited
 	first=$(connection) before=$(roster)
-	on 0
+	use_database 0
 	tick 03:16 0
 	wait_until has_visited
 	assert_equal "$(connection)" "${first:?}"
@@ -100,7 +99,7 @@ moves() { times_said "$ERR" server-changed; }
 	local n=1
 	next() { n=$((n + 1)); tick "03:$((14 + n))" $n; }
 	each_minute
-	on 0
+	use_database 0
 	loop
 	wait_until has_ended 1
 	for fault in 'on 1 garbage' 'conf quiet=yes' 'rm netflock.conf' 'mkfifo netflock.conf' \
@@ -110,7 +109,7 @@ moves() { times_said "$ERR" server-changed; }
 		next
 	done
 	assert_equal "$(runs 0) $(times_said "$ERR" settings-kept) $(moves)" '13 6 0'
-	on 1
+	use_database 1
 	next
 	stop
 	assert_equal "$(runs 1)" 1
@@ -122,12 +121,12 @@ moves() { times_said "$ERR" server-changed; }
 		"$(entry rival '16 3 * * *' '--with db -w 1h')" "$(entry other '16 3 * * *' '--with cache')"
 	background flock fence sh -c "touch closed; $BLOCK"
 	wait_for_file closed
-	on 0
+	use_database 0
 	loop
 	are_blocked() { [ "$(grep -c -e "-> FLOCK .*:$(stat -c %i fence) " /proc/locks)" = 2 ]; }
 	wait_until are_blocked
 	touch open
-	on 1
+	use_database 1
 	RUNNING=2 tick 03:16 2
 	for job in job rival; do assert_said_in "$ERR" held-back job=$job rival=shop/job; done
 	assert_noted {job,sharer}' 02 03:15' {sharer,other}' 02 03:16'
@@ -143,15 +142,15 @@ moves() { times_said "$ERR" server-changed; }
 
 @test "back on a server, it makes up only for the due times that it has missed on the other" {
 	each_minute "$(entry served '16 3 * * *')" "$(entry missed '17 3 * * *')"
-	on 0
+	use_database 0
 	loop
 	wait_until has_ended 1
-	on 1
+	use_database 1
 	tick 03:16 3
 	conf "url = unix://$PWD/dead" 'connect-timeout = 50ms'
 	tick 03:17 3
 	wait_until file_said "$ERR" not-started
-	on 0
+	use_database 0
 	tick 03:18 5
 	stop
 	assert_noted 'job 02 03:1'{5,6,8} 'served 02 03:16' 'missed 02 03:17'
@@ -181,10 +180,10 @@ moves() { times_said "$ERR" server-changed; }
 }
 
 @test "a login whose password file appears later is used" {
-	second_server --requirepass sesame
+	node second --requirepass sesame
 	each_minute
-	conf "url = $S" "password-file = $PWD/password"
-	loop --url "$S"
+	conf "url = $(node_url second)" "password-file = $PWD/password"
+	loop --url "$(node_url second)"
 	wait_for_line "$ERR" 'not checked or started'
 	(umask 077 && echo sesame >password)
 	tick 03:16 1
@@ -205,11 +204,11 @@ moves() { times_said "$ERR" server-changed; }
 	port=$(free_port)
 	for ca in ca stranger; do LD_PRELOAD=$TOOLS/clockshim.so certificates_ca $ca; done
 	certificates_make good subjectAltName=IP:127.0.0.1
-	second_server --bind 127.0.0.1 --tls-port "$port" --tls-cert-file "$PWD/good.pem" --tls-key-file "$PWD/good.key" \
+	node second --bind 127.0.0.1 --tls-port "$port" --tls-cert-file "$PWD/good.pem" --tls-key-file "$PWD/good.key" \
 		--tls-ca-cert-file "$PWD/ca.pem" --tls-auth-clients no
 	trust() { conf "url = rediss://127.0.0.1:$port" "cacert = $PWD/$1.pem"; }
 	each_minute
-	on 0
+	use_database 0
 	loop
 	wait_until has_ended 1
 	trust ca

@@ -19,9 +19,7 @@ assert_silent_end() {
 }
 # refuse REQUEST FIRST LAST: the proxy ends the connection at those requests.
 refuse() {
-	local rules
-	mapfile -t rules < <(seq -f "$1:%g:refuse" "$2" "$3")
-	proxy "${rules[@]}" "${@:4}"
+	proxy "$1#$2-$3 => close" "${@:4}"
 	NETFLOCK_URL=$PROXY background "$NETFLOCK" --crontab "$FILE" shop
 }
 
@@ -36,7 +34,7 @@ refuse() {
 # bats test_tags=long
 @test "a run starts although the lease of its unanswered claim has expired" {
 	crontab "$(entry job '* * * * *' '--ttl 3s')"
-	refuse acquire 2 12 acquire:1:cut
+	refuse acquire 2 12 'acquire#1 => forward; close'
 	assert_silent_end
 	assert_noted 'job 02 03:15'
 	assert_alarms

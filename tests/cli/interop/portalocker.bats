@@ -4,7 +4,7 @@
 # --protocol portalocker, next to Python programs: Debian's portalocker is "2", what 4.0 and later send is "4" (subscriber.py).
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2030,SC2031
 load ../../lib/bats/common
-load ../../lib/bats/fake
+load ../../lib/bats/proxy
 load ../../lib/bats/process
 load ../../lib/bats/rights
 PROTOCOL=portalocker
@@ -191,24 +191,24 @@ journal_has() { [ "$($R LLEN "journal:$lock")" -ge "$1" ]; }
 
 @test "status and reset work on a full server that refuses SUBSCRIBE" {
 	local now
-	fake "subscribe => reply -OOM command not allowed when used memory > 'maxmemory'."
+	proxy "subscribe => reply -OOM command not allowed when used memory > 'maxmemory'."
 	python_hold 4
-	try status -u "$FAKE" $AS "$lock"
+	try status -u "$PROXY" $AS "$lock"
 	assert_output_line "$lock: held"
-	try reset -u "$FAKE" $AS --now "$lock"
+	try reset -u "$PROXY" $AS --now "$lock"
 	assert_status 0
 	assert_equal "$(subscribers)" 0
 	peer_end
 	for now in '' --now; do
 		hold "$lock" $AS
-		try reset -u "$FAKE" $AS $now "$lock"
+		try reset -u "$PROXY" $AS $now "$lock"
 		assert_status 0
 		finish "$HOLDER"
 		assert_status 76
 	done
-	try status -u "$FAKE" $AS "$lock"
+	try status -u "$PROXY" $AS "$lock"
 	assert_output "$lock: free"
-	fake_ends
+	proxy_end
 }
 
 @test "status sees who has the lock, whatever token he has chosen" {

@@ -35,7 +35,7 @@ quorum_teardown() {
 	common_teardown || bad=1
 	for n in {1..5}; do
 		nodes_cont "$n"
-		node_answers "$n" || nodes_restart "$n"
+		server_answers "$NODES_DIR/$n" || nodes_restart "$n"
 		on "$n" FLUSHALL >/dev/null
 	done
 	return $bad

@@ -5,14 +5,14 @@
 # shellcheck disable=SC2154,SC2030,SC2031
 load ../../lib/bats/common
 load ../../lib/bats/batches
-load ../../lib/bats/fake
+load ../../lib/bats/proxy
 
 setup() {
 	common_setup
 	$R FLUSHALL
 }
 teardown() {
-	fake_ends
+	proxy_end
 	common_teardown
 }
 
@@ -46,8 +46,8 @@ teardown() {
 
 @test "a job counts as retired if the reply was lost in a batch" {
 	many_jobs 3
-	fake 'eval.*j002\}( +| +0 +)1$#1 => drop; close'
-	try reset --retire -u "$FAKE" "${JOBS[@]:0:2}"
+	proxy 'eval.*j002\}( +| +0 +)1$#1 => forward; close'
+	try reset --retire -u "$PROXY" "${JOBS[@]:0:2}"
 	assert_equal "$status:${lines[*]}:$stderr" '0:shop/j001: retired shop/j002: retired:'
 }
 

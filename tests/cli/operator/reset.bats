@@ -153,7 +153,7 @@ lease_ends_after() { [ "$(lease_end)" -gt "$1" ]; }
 
 # reset_begins N NAME...: it waits after its N-th look at a lock, until reset_goes_on, which has its status and $output.
 reset_begins() {
-	proxy "inspect:$1:hold=$BATS_TEST_TMPDIR/go"
+	proxy "inspect#$1 => forward; hold $BATS_TEST_TMPDIR/go"
 	background "$NETFLOCK" reset -u "$PROXY" "${@:2}"
 	RESET=$PID
 	wait_until asked_at_least inspect "$1"
@@ -303,7 +303,7 @@ reset_goes_on() {
 
 @test "a reset before the holder listens: told as soon as it does" {
 	local start
-	proxy "subscribe:1:until=$BATS_TEST_TMPDIR/go"
+	proxy "subscribe#1 => hold $BATS_TEST_TMPDIR/go; forward"
 	hold_trapping "$lock" -u "$PROXY"
 	try reset "$lock"
 	assert_status 0

@@ -5,7 +5,7 @@
 # shellcheck disable=SC2154
 load ../../lib/bats/common
 load ../../lib/bats/by_hand
-load ../../lib/bats/fake
+load ../../lib/bats/proxy
 
 setup_file() {
 	# Without a port of its own, the cluster bus would always listen on 10000.
@@ -14,7 +14,7 @@ setup_file() {
 	wait_until slots_served
 }
 teardown() {
-	fake_ends
+	proxy_end
 	common_teardown
 }
 slots_served() { [ "$($R GET x)" = "" ]; }
@@ -57,8 +57,8 @@ slots_served() { [ "$($R GET x)" = "" ]; }
 @test "a name that begins with a brace that closes has its keys in different slots: no lock if they are on other nodes" {
 	try "}$lock" true
 	assert_status 0
-	fake 'evalsha => reply -ERR Script attempted to access a non local key in a cluster node script: 6b1b, on @user_script:1.'
-	try -u "$FAKE" "}$lock" true
+	proxy 'evalsha => reply -ERR Script attempted to access a non local key in a cluster node script: 6b1b, on @user_script:1.'
+	try -u "$PROXY" "}$lock" true
 	assert_status 78
 	assert_said_only slots-of-one lock="}$lock"
 }
@@ -77,7 +77,7 @@ slots_served() { [ "$($R GET x)" = "" ]; }
 	local port
 	port=$(free_port)
 	# As a cluster whose nodes have no names to tell: the port alone is another one.
-	background python3 "$TESTS/lib/tools/fakeredis.py" "127.0.0.1:$port" "evalsha => reply -MOVED 7365 :$port"
+	background python3 "$TESTS/lib/tools/proxy.py" "127.0.0.1:$port" "evalsha => reply -MOVED 7365 :$port"
 	wait_for_line "$OUT" :
 	try -u "redis://127.0.0.1:$port" --connect-timeout "$(stretch 500)ms" "$lock" true
 	kill "$PID"

@@ -230,7 +230,7 @@ teardown() {
 }
 
 @test "a broken connection neither loses the due time nor uses up an attempt" {
-	proxy acquire:1:cut
+	proxy 'acquire#1 => forward; close'
 	EXIT=1 fire "$NIGHTLY" -u "$PROXY" --attempts 2
 	assert_equal "$status $(asked acquire)" '1 2'
 	fire "$NIGHTLY" --attempts 2
@@ -238,14 +238,14 @@ teardown() {
 }
 
 @test "a claim whose connection goes silent is made again on a new one, and runs once" {
-	proxy acquire:1:lose release:1:refuse
+	proxy 'acquire#1 => forward; mute' 'release#1 => close'
 	try -u "$PROXY" --connect-timeout "$(stretch 1200)ms" --schedule @daily -w 1m "$lock" -- echo ran
 	assert_equal "$status $output $(asked acquire)" '0 ran 2'
 	assert_job 'success 0 1 0 0'
 }
 
 @test "a caller that never gets its reply leaves the due time to another host" {
-	proxy acquire:1+:lose
+	proxy 'acquire#1+ => forward; mute'
 	fire "$NIGHTLY" -u "$PROXY" --connect-timeout 1s
 	assert_status 69
 	wait_until assert_free
@@ -254,7 +254,7 @@ teardown() {
 }
 
 @test "a success is not repeated if its release is refused for a while" {
-	proxy release:{1..8}:say=-LOADING
+	proxy 'release#1-8 => reply -LOADING'
 	fire "$NIGHTLY" -u "$PROXY" --attempts 2 --io-timeout 200ms --if-unreachable fail
 	assert_status 0
 	assert_silent

@@ -43,16 +43,11 @@ elapse() {
 	echo $(($1 * 1000)) >"$BOOTSHIM.new"
 	mv "$BOOTSHIM.new" "$BOOTSHIM"
 }
-# silent_call RULE [OPTION]...: a call with the default settings, whose first 6 requests meet this rule of the proxy.
+# silent_call ACTION [OPTION]...: a call with the default settings, whose first 6 requests meet this action of the proxy.
 silent_call() {
-	proxy acquire:{1..6}:"$1"
+	proxy "acquire#1-6 => $1"
 	background "$NETFLOCK" -u "$PROXY" --schedule "$RARE" "${@:2}" "$lock" -c 'echo ran >>"$STARTS"'
 	wait_until asked_at_least acquire 2
-}
-proxy_remove() {
-	proxy_end
-	finish "$PROXY_PID"
-	rm -f "${PROXY#unix://}" "$ASKED"
 }
 server_is_back() { ln -s "$SERVER_DIR/s" "$SOCKET"; }
 assert_statuses() { assert_statuses_of "$*" "${WAITING[@]}"; }
@@ -96,14 +91,14 @@ assert_statuses() { assert_statuses_of "$*" "${WAITING[@]}"; }
 @test "with default settings, a call outlasts a server that is down or loading, and is silent" {
 	local rule
 	use_boot_clock
-	for rule in refuse say=-LOADING; do
+	for rule in close 'reply -LOADING'; do
 		$R FLUSHALL
 		elapse 0
 		silent_call "$rule"
 		elapse 240
 		finish
 		assert_equal "$status:$(cat "$OUT" "$ERR")" 0: "$rule"
-		proxy_remove
+		proxy_end
 	done
 	assert_starts ran ran
 }
@@ -113,14 +108,14 @@ assert_statuses() { assert_statuses_of "$*" "${WAITING[@]}"; }
 	use_boot_clock
 	for row in 301: '61:--grace 1m' '31:-w 30'; do
 		elapse 0
-		proxy acquire:1+:refuse
+		proxy 'acquire#1+ => close'
 		# shellcheck disable=SC2086
 		background "$NETFLOCK" -u "$PROXY" --schedule "$RARE" ${row#*:} "$lock" true
 		wait_until asked_at_least acquire 2
 		elapse "${row%:*}"
 		finish
 		assert_equal "$status $(wc -l <"$ERR") $(grep -c 'the command was not run$' "$ERR")" '69 1 1' "$row"
-		proxy_remove
+		proxy_end
 	done
 }
 
@@ -137,11 +132,11 @@ assert_statuses() { assert_statuses_of "$*" "${WAITING[@]}"; }
 
 @test "a run that ends during an outage has its own result, and is silent" {
 	for EXIT in 0 3; do
-		proxy release:{1..12}:say=-LOADING
+		proxy 'release#1-12 => reply -LOADING'
 		lock=$lock.$EXIT fire "$NIGHTLY" -u "$PROXY" --io-timeout 200ms
 		assert_status $EXIT
 		assert_silent
 		assert_equal "$(job '.state, .last_result' "$lock.$EXIT")" "free $([ $EXIT = 0 ] && echo success || echo failure)"
-		proxy_remove
+		proxy_end
 	done
 }

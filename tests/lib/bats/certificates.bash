@@ -61,7 +61,7 @@ server_shows() {
 	server_set tls-cert-file "$CERTS/$1.pem"
 }
 
-# tls_node NAME CERTIFICATE [OPTION]...: as node of several.bash, but its port speaks TLS.
+# tls_node NAME CERTIFICATE [OPTION]...: as node of servers.bash, but its port speaks TLS.
 tls_node() {
 	local port
 	port=$(free_port)
@@ -77,11 +77,11 @@ node_shows() {
 	assert_equal "$(on "$1" CONFIG SET tls-cert-file "$CERTS/$2.pem")" OK
 }
 
-# tls_sentinel NAME MASTER CERTIFICATE [LINE]...: as sentinel of several.bash, but its port speaks TLS.
+# tls_sentinel NAME MASTER CERTIFICATE [OPTION]...: as sentinel of several.bash, but its port speaks TLS.
 tls_sentinel() {
 	local port
 	port=$(free_port)
-	sentinel "$1" "$2" "port 0" "tls-port $port" "tls-replication yes" "tls-cert-file $CERTS/$3.pem" \
-		"tls-key-file $CERTS/$3.key" "tls-ca-cert-file $CERTS/ca.pem" "tls-auth-clients no" "${@:4}"
+	sentinel "$1" "$2" --port 0 --tls-port "$port" --tls-replication yes --tls-cert-file "$CERTS/$3.pem" \
+		--tls-key-file "$CERTS/$3.key" --tls-ca-cert-file "$CERTS/ca.pem" --tls-auth-clients no "${@:4}"
 	echo "$port" >"$NODES_DIR/$1/port"
 }

@@ -16,7 +16,7 @@
 #   needs_root, needs_namespaces, needs_ptrace   skip a test that lacks a privilege: privileges.bash
 #   needs_kernel FEATURE...   skip a test where the kernel lacks that: kernel.bash
 #   terms TTL [KILL_AFTER [IO_TIMEOUT]]   $TERMS, options for a short lease; when what is due under it
-#   server_stop _cont _kill _restart [OPTION]... ; server_start [OPTION]... (in setup_file); server_tcp; server_set NAME VALUE...
+#   server_restart, server_set, node NAME ...   the file's server, and further ones: servers.bash
 #   assert_status, assert_output, assert_stderr, ... : below
 #   assert_took MS MIN MAX    a time bound, the only failure that may be retried; for safety bounds: assert_between, stall_ms
 #   assert_said MESSAGE [WORD=VALUE]...    stderr has this line of tests/lib/bats/messages.txt; assert_said_only: and no other;
@@ -56,6 +56,8 @@ PATIENCE=${PATIENCE:-30} # seconds on an idle machine; spent only when something
 . "$TESTS/lib/bats/privileges.bash"
 # shellcheck source=tests/lib/bats/kernel.bash
 . "$TESTS/lib/bats/kernel.bash"
+# shellcheck source=tests/lib/bats/servers.bash
+. "$TESTS/lib/bats/servers.bash"
 
 # ---------------------------------------------------------------------------------------------------- files and tests
 
@@ -175,121 +177,6 @@ no_report_left() {
 		rm -f "$file"
 	done
 	return $bad
-}
-
-# --------------------------------------------------------------------------------------------------------- the server
-
-# Start this file's server on a unix socket; further arguments are the server's options (without blanks).
-server_start() {
-	SERVER_DIR=$(mktemp -d "${TMPDIR:-/tmp}/s.XXXXXX")
-	export SERVER_DIR NETFLOCK_URL="unix://$SERVER_DIR/s" R="$REDIS_CLI -s $SERVER_DIR/s"
-	# shellcheck disable=SC2086  # words that run it elsewhere: tests/faults/network.bats
-	setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/lib/tools/server.sh" "$SERVER_DIR" "$@" 3>&- 4>&- &
-	SUPERVISOR=$!
-	wait_until test -S "$SERVER_DIR/s" || : # server_wait reports the failure
-	server_wait
-}
-
-# Until it answers; fails with its log if it does not.
-server_wait() {
-	if ! wait_until server_answers; then
-		cat "$SERVER_DIR/log" >&2
-		fail "the server does not answer"
-	fi
-}
-# shellcheck disable=SC2086  # a list of words
-server_answers() { [ "$(exec $R PING 2>/dev/null)" = PONG ]; }
-server_pid() { echo "$(<"$SERVER_DIR/pid")"; }
-server_stop() { server_signal STOP; }
-server_cont() { server_signal CONT; }
-server_signal() {
-	local pid
-	read -r pid <"$SERVER_DIR/pid" && kill "-$1" "$pid"
-}
-
-# SIGKILL, and wait until it is dead.
-server_kill() {
-	local pid
-	pid=$(server_pid)
-	kill -KILL "$pid" 2>/dev/null || :
-	wait_until threads_gone "$pid"
-}
-
-# Kill it if it runs, start it again with these options and what it has saved ("$R SAVE", --appendonly yes).
-server_restart() {
-	local old
-	old=$(server_pid)
-	server_kill
-	server_tell "start $*"
-	wait_until server_is_new "$old"
-	server_wait
-}
-# Open for both, so that a supervisor that was killed does not keep us.
-server_tell() { echo "$1" 1<>"$SERVER_DIR/control"; }
-server_is_new() { [ "$(server_pid)" != "$1" ]; }
-# As server_restart, but it has forgotten everything.
-server_restart_empty() {
-	server_kill
-	rm -rf "$SERVER_DIR"/dump.rdb "$SERVER_DIR"/appendonlydir
-	server_restart "$@"
-}
-
-# server_set NAME VALUE [NAME VALUE]...: one after the other, since Redis 6 takes one at a time.
-server_set() {
-	while [ $# -gt 0 ]; do
-		assert_equal "$($R CONFIG SET "$1" "$2" 2>&1)" OK "CONFIG SET $1" || return
-		shift 2
-	done
-}
-needs_setting() {
-	local answer
-	answer=$($R CONFIG GET "$1") # a server that is gone is a failure
-	[ -n "$answer" ] || skip "not on this server: it has no setting $1"
-}
-# For a test in which min-replicas-to-write makes the server refuse a script.
-needs_min_replicas() {
-	local answer
-	server_set min-replicas-to-write 1
-	answer=$($R EVAL 'return redis.call("DEL", KEYS[1])' 1 "$lock.none")
-	server_set min-replicas-to-write 0
-	[ "$answer" != 0 ] || skip "not on this server: it lets scripts write in spite of min-replicas-to-write"
-}
-
-# The server listens on TCP as well: $SERVER_PORT, $SERVER_TCP (a URL).
-server_tcp() {
-	SERVER_PORT=$(server_listen port)
-	export SERVER_PORT SERVER_TCP="redis://127.0.0.1:$SERVER_PORT"
-}
-# Give this setting a free port, and print that.
-server_listen() {
-	local i port
-	for ((i = 0; i < 20; i++)); do
-		port=$(free_port)
-		if server_set "$1" "$port"; then
-			echo "$port"
-			return 0
-		fi
-	done
-	fail "no free port"
-}
-# A port that was free a moment ago.
-# The port that is 10000 higher is free, too: a cluster's node needs it.  Both are below those that the kernel gives to anybody.
-free_port() {
-	local port used
-	until
-		port=$((10000 + SRANDOM % 10000))
-		printf -v used ':(%04X|%04X) ' "$port" $((port + 10000))
-		! grep -qsE "$used" /proc/net/tcp /proc/net/tcp6
-	do :; done
-	echo "$port"
-}
-
-server_end() {
-	[ -n "${SERVER_DIR:-}" ] || return 0
-	server_cont 2>/dev/null || :
-	server_tell quit
-	wait "$SUPERVISOR" || :
-	rm -rf "$SERVER_DIR"
 }
 
 # -------------------------------------------------------------------------------------------------- running processes

@@ -1,61 +1,12 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034
-# Several servers, each with a name.
+# Sentinels, replicas and clusters, made of the nodes of servers.bash.
 #
-#   node NAME [OPTION]...     start one, on TCP, too: "address NAME"; "on NAME COMMAND..." is redis-cli there
-#   sentinel NAME MASTER [LINE]...     start a Sentinel that watches the node MASTER, which it calls "db"
+#   sentinel NAME MASTER [OPTION]...   start a Sentinel that watches the node MASTER, which it calls "db"
 #   with_replicas [COMMAND]...     the node a, its replicas b and c, and the Sentinels x, y and z; COMMAND comes after a
 #   in_cluster [COMMAND]      the masters a, b and c, and a replica of each, d to f; "COMMAND NAME" comes before each of them
 #   lock_of NAME              the name of a lock that this master has
 #   three_wait NODE...        three wait for $lock, as these nodes know; three_run_in_turn
-#   node_pid NAME; node_kill NAME; node_back NAME [OPTION]...     nodes_end, at the latest in teardown
-
-node_begin() {
-	local port
-	if [ -z "${NODES_DIR:-}" ]; then
-		NODES_DIR=$(mktemp -d "${TMPDIR:-/tmp}/n.XXXXXX")
-		export NODES_DIR
-	fi
-	mkdir "$NODES_DIR/$1"
-	until port=$(free_port) && ! grep -qsx "$port" "$NODES_DIR"/*/port; do :; done
-	echo "$port" >"$NODES_DIR/$1/port"
-	echo "${HOST:-127.0.0.1}" >"$NODES_DIR/$1/host"
-}
-port() { cat "$NODES_DIR/$1/port"; }
-host() { cat "$NODES_DIR/$1/host"; }
-address() { echo "$(host "$1"):$(port "$1")"; }
-# "127.0.0.1:7001,127.0.0.1:7002" of several.
-addresses() {
-	local name all=
-	for name; do all+=,$(address "$name"); done
-	echo "${all#,}"
-}
-node() {
-	local name=$1
-	shift
-	node_begin "$name"
-	# A test that ends must not take them with it, if they are the file's.
-	# shellcheck disable=SC2086  # a list of words
-	exec_unmarked setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/lib/tools/server.sh" "$NODES_DIR/$name" --bind "$(host "$name")" \
-		--port "$(port "$name")" --protected-mode no "$@" 3>&- 4>&- &
-	NODES+=" $!"
-	wait_until node_answers "$name"
-}
-on() { "$REDIS_CLI" -s "$NODES_DIR/$1/s" "${@:2}"; }
-node_answers() { [ "$(on "$1" PING 2>/dev/null)" = PONG ]; }
-node_pid() { cat "$NODES_DIR/$1/pid"; }
-node_kill() {
-	local pid
-	pid=$(node_pid "$1")
-	kill -KILL "$pid" 2>/dev/null || : # it may be dead
-	wait_until threads_gone "$pid"
-}
-node_back() {
-	local name=$1
-	shift
-	echo "start --bind $(host "$name") --port $(port "$name") --protected-mode no $*" 1<>"$NODES_DIR/$name/control" >&1
-	wait_until node_answers "$name"
-}
 
 # Sentinels that do not succeed at once try again after twice their failover-timeout.
 PATIENCE=90
@@ -67,20 +18,13 @@ silence() {
 	echo $((ms < 10000 ? ms : 10000))
 }
 
-# The same program under another name, which keeps in its configuration what it finds out.
 sentinel() {
-	local name=$1 watched=$2 dir=$NODES_DIR/$1 silence
+	local silence
 	silence=$(silence)
-	shift 2
-	node_begin "$name"
-	printf '%s\n' "bind $(host "$name")" "port $(port "$name")" "unixsocket $dir/s" "dir $dir" "logfile $dir/log" \
-		"sentinel monitor db $(host "$watched") $(port "$watched") 2" "sentinel down-after-milliseconds db $silence" \
-		"sentinel failover-timeout db $((2 * silence + 3000))" "$@" >"$dir/conf"
-	# shellcheck disable=SC2086  # a list of words
-	exec_unmarked setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/lib/tools/redis-server.sh" "$dir/conf" --sentinel 3>&- 4>&- &
-	NODES+=" $!"
-	echo $! >"$dir/pid"
-	wait_until node_answers "$name"
+	node_begin "$1"
+	printf '%s\n' "sentinel monitor db $(host "$2") $(port "$2") 2" "sentinel down-after-milliseconds db $silence" \
+		"sentinel failover-timeout db $((2 * silence + 3000))" >"$NODES_DIR/$1/conf"
+	node_launch "$1" "${@:3}" --sentinel
 }
 
 # For wait_until, while servers find each other: that takes seconds, and each poll starts several processes.
@@ -88,6 +32,7 @@ slowly() { "$@" || { pause 100 && false; }; }
 
 # How many follow the node NAME; whether the Sentinel NAME knows all.
 followed_by() { [ "$(on "$2" INFO replication | grep -c state=online)" = "$1" ]; }
+follows_its_master() { on "$1" INFO replication | grep -q '^master_link_status:up'; }
 knows_all() { on "$1" SENTINEL MASTER db | paste -sd ' ' | grep -q 'num-slaves 2 num-other-sentinels 2 '; }
 with_replicas() {
 	local name
@@ -176,12 +121,4 @@ three_run_in_turn() {
 	assert_status 0
 	waiters_are_done
 	assert_equal "$(paste -sd ' ' "$BATS_TEST_TMPDIR/order")" "1 2 3" "the order"
-}
-
-nodes_end() {
-	[ -n "${NODES:-}" ] || return 0
-	# shellcheck disable=SC2086  # a list of words
-	{ kill -KILL $NODES; wait $NODES; } 2>/dev/null || :
-	rm -rf "$NODES_DIR"
-	NODES='' NODES_DIR=
 }

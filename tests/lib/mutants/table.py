@@ -134,7 +134,7 @@ MUTANTS = [
      "ending == ENDING_NORMAL", "ending == ENDING_NORMAL || ending == ENDING_INNER_TIMEOUT", ["unit/run/supervise/test_plan"]),
     # A failure while the lock is kept.
     ("kept: a failure is reported before it is settled", "run/supervise/plan_facts.c", "judge_run", "p->returns_early", "true",
-     ["unit/run/supervise/test_kept_failure"]),
+     ["unit/run/supervise/test_plan_steps"]),
     ("kept: a failure waits for the next regular renewal", "run/supervise/renewal.c", "renewal_report_failure", "r->hurried = true;", "",
      ["unit/run/supervise/test_renewal"]),
     ("kept: a reported failure hides the final result", "lock/native/record.c", "record_is_kept_after_failure",

@@ -37,6 +37,18 @@ child_start(void (*prepare)(void))
 	return pid;
 }
 
+static inline void
+child_lead_group(void)
+{
+	setpgid(0, 0);
+}
+
+static inline void
+child_lead_session(void)
+{
+	setsid();
+}
+
 /* Wait for these EVENTS of waitid(2), and leave them to be reaped. */
 static inline void
 child_await(pid_t pid, int events)

@@ -10,9 +10,8 @@ struct session {
 };
 
 void
-session_abandon(struct session *s)
+session_abandon(struct session *)
 {
-	(void)s;
 }
 
 bool

@@ -14,10 +14,10 @@
 #include "base/error/failure.h"
 #include "base/os/proc.h"
 #include "base/text/text.h"
+#include "cmocka/wait.h"
 #include "lock/file/file_wait.h"
 #include "run/descriptor/local.h"
 #include "run/job.h"
-#include "cmocka/wait.h"
 
 #define FOR_EVER (-1)
 #define LONGEST_PAUSE_MS 21
@@ -78,9 +78,8 @@ wait_check(struct wait *w)
 }
 
 int
-signals_sleep(struct signals *s, int fd, int64_t until)
+signals_sleep(struct signals *, int fd, int64_t until)
 {
-	(void)s;
 	assert_int_equal(fd, -1);
 	if (world.scene->signal == 0)
 		poll(NULL, 0, deadline_poll_ms(until, deadline_now()));
@@ -88,9 +87,8 @@ signals_sleep(struct signals *s, int fd, int64_t until)
 }
 
 int
-local_wait(int fd, int operation, int64_t until, struct signals *signals)
+local_wait(int fd, int operation, int64_t until, struct signals *)
 {
-	(void)signals;
 	text_put(&world.story, "wait ");
 	while (deadline_now() < until && flock(fd, operation | LOCK_NB) == -1)
 		poll(NULL, 0, 100);
@@ -98,39 +96,33 @@ local_wait(int fd, int operation, int64_t until, struct signals *signals)
 }
 
 bool
-file_wait_is_emulated(const char *path)
+file_wait_is_emulated(const char *)
 {
-	(void)path;
 	return world.scene->emulated;
 }
 
 void
-job_ping(const struct job *job)
+job_ping(const struct job *)
 {
-	(void)job;
 	text_put(&world.story, "ping ");
 }
 
 int
-job_make_lock(struct job *job, struct failure *f)
+job_make_lock(struct job *, struct failure *)
 {
-	(void)job;
-	(void)f;
 	text_put(&world.story, "remake ");
 	return 0;
 }
 
 void
-lock_release_unused(struct lock *lock)
+lock_release_unused(struct lock *)
 {
-	(void)lock;
 	text_put(&world.story, "release ");
 }
 
 static enum result
-request(struct job *job, const struct job_budget *budget, struct failure *f)
+request(struct job *job, const struct job_budget *budget, struct failure *)
 {
-	(void)f;
 	if (budget->nonblock)
 		text_put(&world.story, "try ");
 	else

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/time/schedule.h"
+#include "cmocka/clock.h"
 #include "lock/backend.h"
 #include "redis/url/url.h"
 #include "run/job.h"
@@ -20,7 +21,6 @@
 #include "run/outage.h"
 #include "run/supervise/ping.h"
 #include "run/transcript.h"
-#include "cmocka/clock.h"
 
 #define NOW MS(100000)
 #define TAKES MS(1500) /* each lock_acquire() */
@@ -95,20 +95,18 @@ isatty(int fd)
 
 /* Each number is 2001. */
 ssize_t
-getrandom(void *buffer, size_t size, unsigned flags)
+getrandom(void *buffer, size_t size, unsigned)
 {
 	const uint64_t number = 2001;
 
-	(void)flags;
 	memset(buffer, 0, size);
 	memcpy(buffer, &number, size < sizeof(number) ? size : sizeof(number));
 	return (ssize_t)size;
 }
 
 int
-notify_send(const char *path, const char *text)
+notify_send(const char *, const char *text)
 {
-	(void)path;
 	snprintf(t.notified, sizeof(t.notified), "%s", text);
 	return 0;
 }
@@ -141,17 +139,15 @@ scheduling_take(struct scheduling *s)
 }
 
 int
-scheduling_rise(struct scheduling *s)
+scheduling_rise(struct scheduling *)
 {
-	(void)s;
 	t.rises++;
 	return t.real_time ? -1 : 0;
 }
 
 void
-scheduling_give_back(const struct scheduling *s)
+scheduling_give_back(const struct scheduling *)
 {
-	(void)s;
 }
 
 enum result
@@ -169,18 +165,14 @@ lock_acquire(struct lock *lock, const struct lock_patience *patience,
 }
 
 static void
-open_lock(struct lock *lock, const struct session_settings *settings)
+open_lock(struct lock *lock, const struct session_settings *)
 {
-	(void)settings;
 	lock->fence = 0;
 }
 
 static enum result
-perform(
-    struct lock *lock, const struct lock_call *call, struct lock_outcome *out)
+perform(struct lock *, const struct lock_call *call, struct lock_outcome *)
 {
-	(void)lock;
-	(void)out;
 	t.releases += call->operation == LOCK_RELEASE;
 	return RESULT_OK;
 }
@@ -192,11 +184,10 @@ static const struct url first = { .endpoint = "db1", .db = 3 },
 			second = { .endpoint = "db2" };
 
 static int
-set_up(void **state)
+set_up(void **)
 {
 	static char word[] = "true", *argv[] = { word, NULL };
 
-	(void)state;
 	t = (struct fixture){
 		.spec = { .server = { .backend = &backend,
 			      .url = &first,
@@ -321,84 +312,72 @@ static const struct refusal {
 	    expired;
 	bool tolerates; /* -E 0 */
 	bool in_crontab;
-	int status;
+	bool succeeds; /* otherwise the status is 75 */
 	const char *said;
 } refusals[] = {
 	{ .name = "-w",
 	    .result = RESULT_BUSY,
 	    .terminal = true,
-	    .status = 75,
 	    .said = "busy: gave up after 3s: " HELD NOT_RUN },
 	{ .name = "-E 0",
 	    .result = RESULT_BUSY,
 	    .tolerates = true,
-	    .terminal = true },
+	    .terminal = true,
+	    .succeeds = true },
 	{ .name = "-E 0 -v",
 	    .result = RESULT_BUSY,
 	    .nonblock = true,
 	    .tolerates = true,
 	    .verbose = true,
-	    .said = "busy: busy: " HELD NOT_RUN },
-	{ .name = "flock",
-	    .result = RESULT_BUSY,
-	    .silent = true,
-	    .status = 75 },
+	    .said = "busy: busy: " HELD NOT_RUN,
+	    .succeeds = true },
+	{ .name = "flock", .result = RESULT_BUSY, .silent = true },
 	{ .name = "cancelled",
 	    .result = RESULT_SENT_HOME,
 	    .silent = true,
-	    .status = 75,
 	    .said = "busy: why after 1.5s" NOT_RUN },
 	{ .name = "--skip-waiting",
 	    .result = RESULT_CROWDED,
-	    .status = 75,
 	    .said =
 		"skipped: skipped: another process is already waiting: " HELD
 		    NOT_RUN },
 	{ .name = "--once-per",
 	    .result = RESULT_NEEDLESS,
-	    .status = 75,
 	    .said = "skipped: skipped: the run that " WHO
 		    " started 4.25s ago succeeded (dump), and counts for this "
 		    "one; the next run is allowed in 8.5s" NOT_RUN },
 	{ .name = "--once-per at its end",
 	    .result = RESULT_NEEDLESS,
 	    .expired = true,
-	    .status = 75,
 	    .said = "skipped: skipped: the run that another process started "
 		    "4.25s ago succeeded (dump), and counts for this one; the "
 		    "next run is allowed now" NOT_RUN },
 	{ .name = "a claimed due time",
 	    .result = RESULT_NEEDLESS,
-	    .scheduled = true,
-	    .status = 75 },
+	    .scheduled = true },
 	{ .name = "the same with -v",
 	    .result = RESULT_NEEDLESS,
 	    .scheduled = true,
 	    .verbose = true,
-	    .status = 75,
 	    .said = "skipped: skipped: why" NOT_RUN },
 	{ .name = "the same by hand",
 	    .result = RESULT_NEEDLESS,
 	    .scheduled = true,
 	    .terminal = true,
-	    .status = 75,
 	    .said =
 		"skipped: skipped: why (add --rerun to run it now)" NOT_RUN },
 	{ .name = "a scheduled call behind a waiter",
 	    .result = RESULT_CROWDED,
-	    .scheduled = true,
-	    .status = 75 },
+	    .scheduled = true },
 	{ .name = "a scheduled call with -n",
 	    .result = RESULT_BUSY,
 	    .scheduled = true,
-	    .nonblock = true,
-	    .status = 75 },
+	    .nonblock = true },
 	{ .name = "that by hand",
 	    .result = RESULT_BUSY,
 	    .scheduled = true,
 	    .nonblock = true,
 	    .terminal = true,
-	    .status = 75,
 	    .said = "busy: busy: " HELD
 		    " (add --rerun to run it once the lock is free)" NOT_RUN },
 	{ .name = "that during --min-hold",
@@ -407,28 +386,27 @@ static const struct refusal {
 	    .nonblock = true,
 	    .terminal = true,
 	    .cooling = true,
-	    .status = 75,
 	    .said = "busy: busy: kept by --min-hold for 7.5s more after " WHO
 		    " (dump) (add --rerun to run it now)" NOT_RUN },
 	{ .name = "a scheduled call with -w",
 	    .result = RESULT_BUSY,
 	    .scheduled = true,
-	    .status = 75,
 	    .said = "busy: gave up after 3s: " HELD NOT_RUN },
 	{ .name = "a crontab's claimed due time",
 	    .result = RESULT_NEEDLESS,
 	    .scheduled = true,
-	    .in_crontab = true },
+	    .in_crontab = true,
+	    .succeeds = true },
 	{ .name = "a crontab's busy lock",
 	    .result = RESULT_BUSY,
 	    .scheduled = true,
 	    .nonblock = true,
-	    .in_crontab = true },
+	    .in_crontab = true,
+	    .succeeds = true },
 	{ .name = "a crontab's job with -w",
 	    .result = RESULT_BUSY,
 	    .scheduled = true,
 	    .in_crontab = true,
-	    .status = 75,
 	    .said = "busy: gave up after 3s: " HELD NOT_RUN },
 	{ .name = "a rerun",
 	    .in_crontab = true,
@@ -436,7 +414,6 @@ static const struct refusal {
 	    .scheduled = true,
 	    .rerun = true,
 	    .terminal = true,
-	    .status = 75,
 	    .said = "busy: busy: why" NOT_RUN },
 };
 
@@ -444,6 +421,8 @@ TEST(each_way_of_giving_up_has_its_status_and_message)
 {
 	for (const struct refusal *r = refusals; r < refusals + COUNT(refusals);
 	    r++) {
+		int status = r->succeeds ? 0 : 75;
+
 		set_up(state);
 		t.spec.waiting = (struct job_waiting){ .nonblock = r->nonblock,
 			.wait_ms = 3000,
@@ -466,10 +445,10 @@ TEST(each_way_of_giving_up_has_its_status_and_message)
 			t.outcomes[0].holder.known = false;
 		}
 		CHECK(r->name, acquire(), r->rerun ? RESULT_BUSY : r->result);
-		CHECK(r->name, t.status, r->status);
+		CHECK(r->name, t.status, status);
 		CHECK(r->name, t.failure.status, 0);
 		CHECK(r->name, t.job.acquired, 0);
-		CHECK(r->name, t.facts.status, r->said != NULL ? r->status : 0);
+		CHECK(r->name, t.facts.status, r->said != NULL ? status : 0);
 		check_transcript(r->name, r->said);
 	}
 }
@@ -521,30 +500,24 @@ static const struct {
 	const char *name;
 	struct job_waiting how;
 	bool fallback, pings;
-	int connect_ms;
+	int cut_ms; /* taken off the 5 s for a connection */
 } waits[] = {
 	{ .name = "for ever",
 	    .how = { .wait_ms = -1, .full_attempt = true },
-	    .fallback = true,
-	    .connect_ms = 5000 },
+	    .fallback = true },
 	{ .name = "-n",
 	    .how = { .nonblock = true },
 	    .fallback = true,
-	    .pings = true,
-	    .connect_ms = 5000 },
-	{ .name = "-w", .how = { .wait_ms = 3000 }, .connect_ms = 5000 },
+	    .pings = true },
+	{ .name = "-w", .how = { .wait_ms = 3000 } },
 	{ .name = "flock -w",
 	    .how = { .wait_ms = 3000, .full_attempt = true },
-	    .pings = true,
-	    .connect_ms = 5000 },
+	    .pings = true },
 	{ .name = "half of -w is for --fallback",
 	    .how.wait_ms = 3000,
 	    .fallback = true,
-	    .connect_ms = 1500 },
-	{ .name = "a long -w",
-	    .how.wait_ms = 30000,
-	    .fallback = true,
-	    .connect_ms = 5000 },
+	    .cut_ms = 3500 },
+	{ .name = "a long -w", .how.wait_ms = 30000, .fallback = true },
 };
 
 TEST(the_options_decide_how_long_the_call_waits)
@@ -562,7 +535,7 @@ TEST(the_options_decide_how_long_the_call_waits)
 		CHECK(row, p->wait_until,
 		    how->wait_ms == -1 ? DEADLINE_NEVER
 				       : NOW + MS(how->wait_ms));
-		CHECK(row, p->connect_ns, MS(waits[i].connect_ms));
+		CHECK(row, p->connect_ns, MS(5000 - waits[i].cut_ms));
 		CHECK(row, t.ping.name != NULL, waits[i].pings);
 		if (!waits[i].pings)
 			continue;
@@ -646,11 +619,10 @@ TEST(the_command_runs_without_a_lock_only_if_both_are_unreachable)
 }
 
 static void
-get_signal(const struct lock_patience *patience)
+get_signal(const struct lock_patience *)
 {
 	pid_t parent = getpid(), child = fork();
 
-	(void)patience;
 	if (child == 0)
 		_exit(kill(parent, SIGUSR1));
 	waitpid(child, NULL, 0);
@@ -684,9 +656,8 @@ TEST(the_jitter_can_reach_its_limit_and_ends_with_a_signal)
 }
 
 static void
-leave_a_child(const struct lock_patience *patience)
+leave_a_child(const struct lock_patience *)
 {
-	(void)patience;
 	if (fork() == 0)
 		_exit(0);
 	assert_int_equal(waitpid(-1, NULL, 0), -1);
@@ -762,34 +733,30 @@ static const struct audience {
 	const char *name;
 	bool terminal, dumb, background, script, silent, notify;
 	bool answered, nonblock, persistent;
-	bool draws, tells, goes_on, tells_outage;
+	bool draws, tells, notified, tells_outage;
 } audiences[] = {
 	{ .name = "cron" },
-	{ .name = "systemd", .notify = true, .goes_on = true },
+	{ .name = "systemd", .notify = true, .notified = true },
 	{ .name = "a terminal",
 	    .terminal = true,
 	    .background = true,
 	    .draws = true,
-	    .goes_on = true,
 	    .tells_outage = true },
 	{ .name = "a dumb terminal",
 	    .terminal = true,
 	    .dumb = true,
 	    .tells = true,
-	    .goes_on = true,
 	    .tells_outage = true },
 	{ .name = "a script",
 	    .terminal = true,
 	    .script = true,
 	    .draws = true,
-	    .goes_on = true,
 	    .tells_outage = true },
 	{ .name = "a script under timeout",
 	    .terminal = true,
 	    .script = true,
 	    .background = true,
 	    .tells = true,
-	    .goes_on = true,
 	    .tells_outage = true },
 	{ .name = "flock", .terminal = true, .silent = true },
 	{ .name = "a queued call", .answered = true, .tells_outage = true },
@@ -806,7 +773,8 @@ wait_before_audience(const struct lock_patience *p)
 	const struct audience *a = audience;
 	struct lock_holder cooling = ann;
 
-	CHECK(a->name, p->waiting(p->waiting_arg, &ann), a->goes_on);
+	CHECK(a->name, p->waiting(p->waiting_arg, &ann),
+	    a->draws || a->tells || a->notified);
 	check_text(a->name, t.drawn,
 	    a->draws ? "waiting, 2 ahead: held by " WHO
 		       " for 5s (dump); lock 'job'"

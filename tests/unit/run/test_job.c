@@ -58,57 +58,43 @@ front_run(const struct loop_job *job, struct front_result *result)
 }
 
 int
-stand_in(struct job *job)
+stand_in(struct job *)
 {
-	(void)job;
 	errno = t.fork_error;
 	return errno == 0 ? 0 : -1;
 }
 
 int
-relay_start(struct lock *lock, size_t size, int streams[static 2])
+relay_start(struct lock *, size_t, int[static 2])
 {
-	(void)lock;
-	(void)streams;
-	(void)size;
 	errno = t.relay_error;
 	return errno == 0 ? RELAY : -1;
 }
 
 bool
-relay_tail(int relay, char dst[static LIMIT_OUTPUT], struct lock_run *run,
-    int64_t until)
+relay_tail(int, char[static LIMIT_OUTPUT], struct lock_run *, int64_t)
 {
-	(void)relay;
-	(void)dst;
-	(void)run;
-	(void)until;
 	abort();
 }
 
 void
-relay_finish(int relay, struct signals *signals, int64_t until)
+relay_finish(int relay, struct signals *, int64_t until)
 {
-	(void)signals;
 	assert_int_equal(relay, RELAY);
 	t.output_until = until;
 }
 
 static void
-open_lock(struct lock *lock, const struct session_settings *settings)
+open_lock(struct lock *lock, const struct session_settings *)
 {
-	(void)settings;
 	lock->lease_end = NOW + MS(29000);
 	lock->fence = 41;
 	lock->slot = 2;
 }
 
 static enum result
-perform(
-    struct lock *lock, const struct lock_call *call, struct lock_outcome *out)
+perform(struct lock *, const struct lock_call *call, struct lock_outcome *)
 {
-	(void)out;
-	(void)lock;
 	t.release = *call;
 	if (call->run == NULL)
 		return RESULT_OK;
@@ -119,11 +105,10 @@ perform(
 }
 
 static int
-set_up(void **state)
+set_up(void **)
 {
 	static char shell[] = "/bin/sh", *argv[] = { shell, NULL };
 
-	(void)state;
 	t = (struct fixture){ .backend = { .can = LOCK_HAS_FENCE |
 						  LOCK_HAS_SLOTS |
 						  LOCK_HAS_MEMORY,

@@ -43,12 +43,11 @@ transcript_add(enum message_event event, const char *text)
 
 /* For message_divert().  It drops the prefix of the lock "job". */
 static inline bool
-transcript_take(void *arg, enum message_event event, const char *line)
+transcript_take(void *, enum message_event event, const char *line)
 {
 	static const char prefix[] = "netflock: job: ";
 	size_t len = sizeof(prefix) - 1;
 
-	(void)arg;
 	transcript_add(
 	    event, strncmp(line, prefix, len) == 0 ? line + len : line);
 	return true;

@@ -11,25 +11,23 @@
 #include "cmocka/test.h"
 
 #include "base/time/deadline.h"
-#include "run/descriptor/witness.h"
 #include "cmocka/subject.h"
+#include "run/descriptor/witness.h"
 
 #define LAST_TAG ((1U << MARKER_TAG_BITS) - 1)
 
 static FILE *file;
 
 static int
-set_up(void **state)
+set_up(void **)
 {
-	(void)state;
 	file = tmpfile();
 	return file == NULL;
 }
 
 static int
-tear_down(void **state)
+tear_down(void **)
 {
-	(void)state;
 	return fclose(file);
 }
 

@@ -6,34 +6,25 @@
 #include <sched.h>
 #include <sys/resource.h>
 
-#include "cmocka/test.h"
-
 #include "base/os/signal_names.h"
-#include "base/time/deadline.h"
-#include "run/members/traits.h"
 #include "cmocka/subject.h"
+#include "run/child.h"
+#include "run/members/traits.h"
 
 static struct tree tree;
 static size_t reported;
 
 static void
-count(void *arg, const struct tree_process *p)
+count(void *, const struct tree_process *p)
 {
-	(void)arg;
 	assert_ptr_equal(tree_find(&tree, p), p);
 	reported++;
 }
 
 static void
-detach(void)
-{
-	setsid();
-}
-
-static void
 fork_a_daemon(void)
 {
-	subject_fork(detach);
+	subject_fork(child_lead_session);
 }
 
 static pid_t
@@ -80,7 +71,8 @@ runs_after_kill(const struct tree_process *p)
 
 TEST(a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused)
 {
-	struct tree_process p = identify(subject_start(detach)), earlier = p;
+	struct tree_process p = identify(subject_start(child_lead_session)),
+			    earlier = p;
 
 	assert_true(
 	    p.parent == getpid() && p.session == p.pid && p.home == p.pid);
@@ -245,7 +237,7 @@ TEST(a_daemon_is_a_step_only_if_it_is_younger_than_a_complete_walk)
 	root.session = 7;
 	lineage_begin(&l, &root);
 	l.began = (struct moment){ 0, 0 };
-	daemon = start_orphan(&l, detach);
+	daemon = start_orphan(&l, child_lead_session);
 	assert_int_equal(home_of(&l, &daemon), 0);
 	l.daemons = daemon.started;
 	assert_int_equal(home_of(&l, &daemon), 7);
@@ -312,15 +304,9 @@ TEST(an_orphan_has_left_if_no_signal_came_between_it_and_the_next_walk)
 	}
 }
 
-static void
-lead_group(void)
-{
-	setpgid(0, 0);
-}
-
 TEST(the_group_of_the_root_counts_except_for_its_pipeline)
 {
-	struct tree_process root = identify(subject_start(lead_group));
+	struct tree_process root = identify(subject_start(child_lead_group));
 	struct tree_process member = identify(subject_start(NULL));
 	struct lineage l;
 

@@ -3,9 +3,9 @@
 #include "run/members/moment.h"
 
 #include "base/os/kernel.h"
+#include "cmocka/needs.h"
 #include "run/child.h"
 #include "run/members/tree.h"
-#include "cmocka/needs.h"
 
 TEST(pids_order_the_processes_of_one_tick)
 {

@@ -3,8 +3,8 @@
 /* Searches of the real /proc, in which each of our children takes 1 ms. */
 #include "run/members/scan.h"
 
-#include "run/child.h"
 #include "cmocka/clock.h"
+#include "run/child.h"
 
 static pid_t children[4]; /* in ascending order */
 static struct visits {
@@ -21,9 +21,8 @@ compare(const void *a, const void *b)
 }
 
 static int
-start_children(void **state)
+start_children(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(children); i++)
 		children[i] = child_start(NULL);
 	qsort(children, COUNT(children), sizeof(*children), compare);
@@ -32,9 +31,8 @@ start_children(void **state)
 }
 
 static int
-end_children(void **state)
+end_children(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(children); i++)
 		if (children[i] != NOBODY)
 			child_end(children[i]);

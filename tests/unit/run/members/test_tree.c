@@ -2,13 +2,9 @@
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 #include "run/members/tree.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #define US	  100
 #define INIT	  1
@@ -56,9 +52,8 @@ know(pid_t pid, uint64_t started)
 }
 
 static int
-begin(void **state)
+begin(void **)
 {
-	(void)state;
 	memset(&tree, 0, sizeof(tree));
 	entries = 0;
 	dies = 0;
@@ -76,12 +71,10 @@ judge(pid_t pid)
 	return tree_climb(&tree, &p, look);
 }
 
-static void
-children_of_children_are_ours(void **state)
+TEST(children_of_children_are_ours)
 {
 	struct tree_process p = { .pid = 103 };
 
-	(void)state;
 	lives(101, US, 60);
 	lives(102, 101, 61);
 	lives(103, 102, 61);
@@ -89,10 +82,8 @@ children_of_children_are_ours(void **state)
 	assert_int_equal(p.started, 61);
 }
 
-static void
-children_of_others_are_not(void **state)
+TEST(children_of_others_are_not)
 {
-	(void)state;
 	lives(200, INIT, 40);
 	lives(201, 200, 60);
 	assert_int_equal(judge(200), TREE_GONE);
@@ -100,10 +91,8 @@ children_of_others_are_not(void **state)
 	assert_int_equal(judge(999), TREE_GONE);
 }
 
-static void
-a_stranger_with_the_number_of_one_that_we_know_is_not_ours(void **state)
+TEST(a_stranger_with_the_number_of_one_that_we_know_is_not_ours)
 {
-	(void)state;
 	know(101, 60);
 	lives(101, INIT, 70);
 	lives(102, 101, 71);
@@ -111,29 +100,23 @@ a_stranger_with_the_number_of_one_that_we_know_is_not_ours(void **state)
 	assert_int_equal(judge(102), TREE_GONE);
 }
 
-static void
-a_parent_that_began_after_its_child_is_a_stranger(void **state)
+TEST(a_parent_that_began_after_its_child_is_a_stranger)
 {
-	(void)state;
 	lives(101, US, 70);
 	lives(102, 101, 60);	/* its parent had that number before */
 	assert_int_equal(judge(102), TREE_UNSURE);
 }
 
-static void
-who_loses_its_parent_meanwhile_is_looked_at_again(void **state)
+TEST(who_loses_its_parent_meanwhile_is_looked_at_again)
 {
-	(void)state;
 	lives(101, US, 60);
 	lives(102, 101, 61);
 	dies = 101;
 	assert_int_equal(judge(102), TREE_UNSURE);
 }
 
-static void
-an_orphan_that_we_know_stays_ours_and_so_do_its_children(void **state)
+TEST(an_orphan_that_we_know_stays_ours_and_so_do_its_children)
 {
-	(void)state;
 	know(102, 61);
 	lives(102, INIT, 61);
 	lives(103, 102, 90);
@@ -141,10 +124,8 @@ an_orphan_that_we_know_stays_ours_and_so_do_its_children(void **state)
 	assert_int_equal(judge(103), TREE_SEEN);
 }
 
-static void
-we_are_spared_though_we_fell_to_the_tree_and_so_are_our_children(void **state)
+TEST(we_are_spared_though_we_fell_to_the_tree_and_so_are_our_children)
 {
-	(void)state;
 	lives(101, US, 60);
 	lives(102, 101, 61);
 	tree.spared[1] = 101;
@@ -154,10 +135,8 @@ we_are_spared_though_we_fell_to_the_tree_and_so_are_our_children(void **state)
 	assert_int_equal(judge(102), TREE_SEEN);
 }
 
-static void
-of_whom_nothing_can_be_seen_nothing_is_claimed(void **state)
+TEST(of_whom_nothing_can_be_seen_nothing_is_claimed)
 {
-	(void)state;
 	lives(101, 0, 0);
 	table[entries - 1].state = TREE_HIDDEN;
 	lives(102, 101, 60);
@@ -165,12 +144,10 @@ of_whom_nothing_can_be_seen_nothing_is_claimed(void **state)
 	assert_int_equal(judge(102), TREE_GONE);
 }
 
-static void
-processes_whose_pids_share_a_slot_are_all_found(void **state)
+TEST(processes_whose_pids_share_a_slot_are_all_found)
 {
 	const pid_t slots = sizeof(tree.slots) / sizeof(*tree.slots);
 
-	(void)state;
 	for (pid_t i = 1; i <= 3; i++)
 		know(i * slots - 1, 60);
 	for (pid_t i = 1; i <= 3; i++) {
@@ -182,13 +159,11 @@ processes_whose_pids_share_a_slot_are_all_found(void **state)
 	}
 }
 
-static void
-a_full_tree_takes_no_more(void **state)
+TEST(a_full_tree_takes_no_more)
 {
 	const struct tree_process last = { .pid = US + TREE_MAX - 1 };
 	const struct tree_process extra = { .pid = US + TREE_MAX };
 
-	(void)state;
 	for (pid_t pid = US + 1; pid <= extra.pid; pid++)
 		know(pid, 0);
 	assert_int_equal(tree.count, TREE_MAX);
@@ -196,22 +171,4 @@ a_full_tree_takes_no_more(void **state)
 	assert_null(tree_find(&tree, &extra));
 }
 
-int
-main(void)
-{
-#define TEST(name) cmocka_unit_test_setup(name, begin)
-	const struct CMUnitTest tests[] = {
-		TEST(children_of_children_are_ours),
-		TEST(children_of_others_are_not),
-		TEST(a_stranger_with_the_number_of_one_that_we_know_is_not_ours),
-		TEST(a_parent_that_began_after_its_child_is_a_stranger),
-		TEST(who_loses_its_parent_meanwhile_is_looked_at_again),
-		TEST(an_orphan_that_we_know_stays_ours_and_so_do_its_children),
-		TEST(we_are_spared_though_we_fell_to_the_tree_and_so_are_our_children),
-		TEST(of_whom_nothing_can_be_seen_nothing_is_claimed),
-		TEST(processes_whose_pids_share_a_slot_are_all_found),
-		TEST(a_full_tree_takes_no_more),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = begin)

@@ -3,14 +3,9 @@
 /* A tree in shared memory outlives the keeper that was walking it. */
 #include "run/members/tree.h"
 
-#include <signal.h>
 #include <sys/time.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include "cmocka/test.h"
-
-#include "base/os/task.h"
+#include "run/child.h"
 
 #define ROUNDS 1000
 
@@ -34,13 +29,8 @@ TEST(a_known_process_stays_known_whenever_the_walker_dies)
 {
 	struct tree *t = task_share(sizeof(*t));
 	struct tree_process known;
-	pid_t parent = getpid(), child = fork();
 
-	if (child == 0) {
-		task_die_with(parent);
-		pause();
-	}
-	assert_true(tree_identify(child, &known));
+	assert_true(tree_identify(child_start(NULL), &known));
 	t->count = 1; /* it has no root, so no walk finds the child again */
 	tree_add(t, &known);
 	for (int round = 0; round < ROUNDS; round++) {
@@ -48,8 +38,7 @@ TEST(a_known_process_stays_known_whenever_the_walker_dies)
 		assert_true(tree_walk(t, NULL, NULL));
 		assert_ptr_equal(tree_find(t, &known), &t->known[1]);
 	}
-	kill(child, SIGKILL);
-	waitpid(child, NULL, 0);
+	child_end(known.pid);
 }
 
 RUN_TESTS()

@@ -15,13 +15,13 @@
 #include "base/os/kernel.h"
 #include "base/os/proc.h"
 #include "base/os/signals.h"
+#include "cmocka/clock.h"
+#include "cmocka/needs.h"
 #include "lock/token.h"
 #include "run/child.h"
 #include "run/supervise/page.h"
 #include "run/supervise/ping.h"
 #include "run/workload/observer.h"
-#include "cmocka/clock.h"
-#include "cmocka/needs.h"
 
 /* All real processes have started after EARLY, and before LATE. */
 #define EARLY MS(1100)
@@ -144,15 +144,9 @@ term_to_group(int64_t ago, pid_t command)
 	return next(command);
 }
 
-static void
-lead_group(void)
-{
-	setpgid(0, 0);
-}
-
 TEST(a_signal_that_the_group_has_got_is_dropped_once)
 {
-	pid_t outsider = child_start(lead_group);
+	pid_t outsider = child_start(child_lead_group);
 
 	begin(LATE);
 	assert_int_equal(term_to_group(MS(1000) - 1, getpid()), 0);
@@ -202,9 +196,8 @@ TEST(a_signal_that_also_hit_the_keeper_is_forwarded)
 }
 
 static void
-ignore(int number)
+ignore(int)
 {
-	(void)number;
 }
 
 /* A command with a trap for TRAPPED, which waits for a child. */
@@ -306,12 +299,6 @@ TEST(a_sentry_that_has_died_early_stands_for_kill)
 	assert_int_equal(sentry_pending(&sentry), 0);
 }
 
-static void
-lead_session(void)
-{
-	setsid();
-}
-
 static pid_t
 start_script(struct page *page, void (*prepare)(void))
 {
@@ -331,10 +318,10 @@ TEST(the_sentry_of_a_script_joins_its_group_and_ends_with_it)
 	uint64_t pending;
 	pid_t script;
 
-	child_end(start_script(page, lead_session));
+	child_end(start_script(page, child_lead_session));
 	assert_int_equal(s->pid, 0);
 	NEEDS_KERNEL(observer_has_pidfds(), "pidfd");
-	script = start_script(page, lead_group);
+	script = start_script(page, child_lead_group);
 	assert_true(s->pid > 0);
 	assert_int_equal(getpgid(s->pid), script);
 	kill(s->pid, SIGHUP);

@@ -1,42 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor,operator sanitized limit=60 */
-/* Both ends of "a failure shows at once" in rules.md. */
-#include <signal.h>
+/* The reader's end of "a failure shows at once" in rules.md. */
 #include <stdio.h>
 
 #include "cmocka/test.h"
 
 #include "lock/native/summary.h"
-#include "run/supervise/plan.h"
-
-#define EXITED(status) ((status) << 8)
-#define RETURNED .ran = true, .returns_early = true
-
-TEST(a_keeper_reports_only_a_settled_failure)
-{
-	static const struct {
-		struct plan plan;
-		bool tolerant, reported;
-	} rows[] = {
-		{ { RETURNED, .wstatus = SIGTERM }, .reported = true },
-		{ { RETURNED, .wstatus = EXITED(3) }, .reported = true },
-		{ { RETURNED, .wstatus = EXITED(0) }, .reported = false },
-		{ { RETURNED, .wstatus = -1 }, .reported = false },
-		{ { RETURNED, .wstatus = EXITED(3) }, .tolerant = true,
-		    .reported = true },
-		{ { RETURNED, .lock = PLAN_RESET_PENDING }, .reported = false },
-		{ { .ran = true, .wstatus = SIGTERM }, .reported = false },
-	};
-
-	for (size_t i = 0; i < COUNT(rows); i++) {
-		struct plan_policy policy = { .tolerant = rows[i].tolerant };
-		struct plan plan = rows[i].plan;
-
-		plan.policy = &policy;
-		if (plan_verdict(&plan).failed_early != rows[i].reported)
-			fail_msg("row %zu", i);
-	}
-}
 
 /* At 5000, for an attempt that was granted at 1000.  '|' stands for NUL. */
 static struct snapshot_summary

@@ -12,13 +12,13 @@
 #include <unistd.h>
 
 #include "base/os/signals.h"
+#include "cmocka/wait.h"
 #include "run/supervise/notice.h"
 #include "run/supervise/renewal.h"
 #include "run/supervise/survivors.h"
 #include "run/testing.h"
 #include "run/workload/script.h"
 #include "run/workload/workload.h"
-#include "cmocka/wait.h"
 
 #define NOW MS(100000)
 #define STEPS 8

@@ -10,6 +10,7 @@
 #include "base/syslog.h"
 #include "base/time/duration.h"
 #include "base/time/schedule.h"
+#include "cmocka/clock.h"
 #include "lock/backend.h"
 #include "run/child.h"
 #include "run/members/clients.h"
@@ -17,7 +18,6 @@
 #include "run/supervise/survivors.h"
 #include "run/transcript.h"
 #include "run/workload/workload.h"
-#include "cmocka/clock.h"
 
 #define SCRIPT .locked = true, .losable = true
 #define COMMAND .foreground = true, SCRIPT
@@ -47,42 +47,34 @@ static struct fixture {
 } t;
 
 bool
-syslog_send(const char *path, int severity, const char *text)
+syslog_send(const char *, int, const char *)
 {
-	(void)path;
-	(void)severity;
-	(void)text;
 	return true;
 }
 
 bool
-syslog_is_journal(int fd, const char *stream)
+syslog_is_journal(int, const char *)
 {
-	(void)fd;
-	(void)stream;
 	return false;
 }
 
 void
 renewal_name_survivors(
-    struct renewal *r, const struct lock_survivors *s, bool prompt)
+    struct renewal *, const struct lock_survivors *s, bool prompt)
 {
-	(void)r;
 	snprintf(t.named, sizeof(t.named), "%s", s->names);
 	t.prompt = prompt;
 }
 
 void
-renewal_report_failure(struct renewal *r, struct lock_failed_run run)
+renewal_report_failure(struct renewal *, struct lock_failed_run run)
 {
-	(void)r;
 	t.failed = run;
 }
 
 static bool
-say(struct loop *l, enum message_event event, const char *text)
+say(struct loop *, enum message_event event, const char *text)
 {
-	(void)l;
 	if (!t.front_gone)
 		transcript_add(event, text);
 	return !t.front_gone;

@@ -3,11 +3,11 @@
 /* When a release is retried, what it records, and what is said of a failure. */
 #include "run/supervise/release.h"
 
+#include "cmocka/clock.h"
 #include "lock/backend.h"
 #include "run/session.h"
 #include "run/transcript.h"
 #include "run/workload/relay.h"
-#include "cmocka/clock.h"
 
 #define TIME_LEFT (60000 * DEADLINE_MS)
 
@@ -74,9 +74,10 @@ struct job_end {
 		enum lock_loss loss;
 		bool unreplicated;
 	} answers[2];
-	int attempts;
+	bool unsent, retried; /* otherwise there is one attempt */
 	enum plan_lock found;
-	const char *why, *said;
+	const char *why; /* NULL: the reason of the first answer */
+	const char *said;
 	struct lock_run run;
 };
 
@@ -111,9 +112,8 @@ perform_ending(
 }
 
 static bool
-say(struct loop *l, enum message_event event, const char *text)
+say(struct loop *, enum message_event event, const char *text)
 {
-	(void)l;
 	transcript_add(event, text);
 	return true;
 }
@@ -153,89 +153,76 @@ end(const struct job_end *e)
 }
 
 static const struct job_end endings[] = {
-	{ .name = "a success", .plan = { RAN }, .attempts = 1 },
+	{ .name = "a success", .plan = { RAN }, .why = "" },
 	{ .name = "a loss",
 	    .plan = { RAN },
 	    .answers = { { .result = RESULT_LOST } },
-	    .attempts = 1,
-	    .found = PLAN_LOST,
-	    .why = "why" },
+	    .found = PLAN_LOST },
 	{ .name = "a reset",
 	    .plan = { RAN },
 	    .answers = { { .result = RESULT_LOST, .loss = LOCK_LOSS_RESET } },
-	    .attempts = 1,
-	    .found = PLAN_RESET,
-	    .why = "why" },
+	    .found = PLAN_RESET },
 	{ .name = "an outage",
 	    .plan = { RAN },
 	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why",
 	    .said = UNRELEASED "12s" },
 	{ .name = "an outage after a loss",
 	    .plan = { RAN, .lock = PLAN_LOST },
 	    .may_move = true,
-	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why" },
+	    .answers = { DOWN } },
 	{ .name = "a failover",
 	    .plan = { RAN },
 	    .may_move = true,
 	    .answers = { DOWN },
-	    .attempts = 2 },
+	    .retried = true,
+	    .why = "" },
 	{ .name = "a success that must be recorded",
 	    .policy.once = true,
 	    .plan = { RAN },
 	    .lease = MS(2000),
 	    .answers = { DOWN },
-	    .attempts = 2 },
+	    .retried = true,
+	    .why = "" },
 	{ .name = "less than a timeout of the lease is left",
 	    .policy.once = true,
 	    .plan = { RAN },
 	    .lease = MS(1999),
 	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why",
 	    .said = UNRELEASED "1.999s" UNCOUNTED },
 	{ .name = "58 s after the end",
 	    .plan = { .ran = true, .ended = NOW - MS(58000) },
 	    .may_move = true,
 	    .answers = { DOWN },
-	    .attempts = 2 },
+	    .retried = true,
+	    .why = "" },
 	{ .name = "later than that",
 	    .plan = { .ran = true, .ended = NOW - MS(58001) },
 	    .may_move = true,
 	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why",
 	    .said = UNRELEASED "12s" },
 	{ .name = "a signal ends the retries",
 	    .policy.once = true,
 	    .plan = { RAN },
 	    .answers = { DOWN, { .result = RESULT_INTERRUPTED } },
-	    .attempts = 2,
-	    .why = "why",
+	    .retried = true,
 	    .said = UNRELEASED "12s" UNCOUNTED },
 	{ .name = "the front has died",
 	    .plan = { RAN },
 	    .may_move = true,
 	    .front_gone = true,
 	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why",
 	    .said = UNRELEASED "12s" },
 	{ .name = "the call has returned",
 	    .plan = { RAN, .returns_early = true },
 	    .may_move = true,
 	    .front_gone = true,
 	    .answers = { DOWN },
-	    .attempts = 2 },
+	    .retried = true,
+	    .why = "" },
 	{ .name = "too few replicas",
 	    .policy.once = true,
 	    .plan = { RAN },
 	    .answers = { { .result = RESULT_RETRY, .unreplicated = true } },
-	    .attempts = 1,
-	    .why = "why",
 	    .said = "warning: the lock is released, but why; after a failover "
 		    "this run may not count for --once-per" },
 	{ .name = "a key that is gone at the second attempt",
@@ -243,77 +230,62 @@ static const struct job_end endings[] = {
 	    .may_move = true,
 	    .forgets = true,
 	    .answers = { DOWN, { .result = RESULT_LOST } },
-	    .attempts = 2,
+	    .retried = true,
 	    .why = MAY_BE_LOST,
 	    .said = "warning: cannot release the lock: " MAY_BE_LOST },
 	{ .name = "nothing has run",
 	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why",
 	    .said = UNRELEASED "12s" },
 	{ .name = "nothing has run, and the lease is over",
 	    .lease = -1,
-	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why" },
+	    .answers = { DOWN } },
 	{ .name = "the same at the end of the lease",
 	    .lease_ends = true,
-	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why" },
+	    .answers = { DOWN } },
 	{ .name = "a key that is gone at the first attempt",
 	    .plan = { RAN },
 	    .forgets = true,
 	    .answers = { { .result = RESULT_LOST } },
-	    .attempts = 1,
-	    .found = PLAN_LOST,
-	    .why = "why" },
+	    .found = PLAN_LOST },
 	{ .name = "the lease is over after a run",
 	    .plan = { RAN },
 	    .lease = -1,
 	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why",
 	    .said = UNRELEASED "0s" },
 	{ .name = "the front does not persist",
 	    .plan = { RAN, .front = true },
 	    .may_move = true,
 	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why",
 	    .said = "error: cannot release the lock: why" },
 	{ .name = "the front, if nothing has run",
 	    .plan.front = true,
-	    .answers = { DOWN },
-	    .attempts = 1,
-	    .why = "why" },
+	    .answers = { DOWN } },
 	{ .name = "the front, after the keeper's release",
 	    .plan = { RAN, .front = true },
 	    .forgets = true,
 	    .answers = { { .result = RESULT_LOST } },
-	    .attempts = 1,
 	    .why = MAY_BE_LOST,
 	    .said = "error: cannot release the lock: " MAY_BE_LOST },
 	{ .name = "a takeover",
 	    .plan = { RAN, .front = true, .cause = PLAN_KEEPER_DIED },
 	    .forgets = true,
 	    .answers = { { .result = RESULT_LOST } },
-	    .attempts = 1,
-	    .found = PLAN_LOST,
-	    .why = "why" },
+	    .found = PLAN_LOST },
 	{ .name = "a takeover after the lease",
 	    .plan = { RAN, .front = true, .cause = PLAN_KEEPER_DIED },
 	    .lease = -1,
-	    .why = "the lease has expired" },
+	    .why = "the lease has expired",
+	    .unsent = true },
 	{ .name = "the same at its very end",
 	    .plan = { RAN, .front = true, .cause = PLAN_KEEPER_DIED },
 	    .lease_ends = true,
-	    .why = "the lease has expired" },
+	    .why = "the lease has expired",
+	    .unsent = true },
 	{ .name = "the same after a loss",
 	    .plan = { RAN, .front = true, .cause = PLAN_KEEPER_DIED,
 		.lock = PLAN_LOST },
 	    .lease = -1,
-	    .attempts = 1 },
+	    .why = "" },
 };
 
 TEST(a_job_persists_in_its_release_only_where_that_matters)
@@ -321,14 +293,15 @@ TEST(a_job_persists_in_its_release_only_where_that_matters)
 	for (const struct job_end *e = endings; e < endings + COUNT(endings);
 	    e++) {
 		CHECK(e->name, end(e), e->found);
-		CHECK(e->name, t.attempts, e->attempts);
+		CHECK(e->name, t.attempts, e->unsent ? 0 : 1 + e->retried);
 		check_text(e->name,
-		    t.loop.why.status != 0 ? t.loop.why.text : NULL, e->why);
+		    t.loop.why.status != 0 ? t.loop.why.text : NULL,
+		    e->why != NULL ? e->why : "why");
 		check_transcript(e->name, e->said);
 		CHECK(e->name, t.lock.interrupt_fd, -1);
-		if (e->attempts == 1)
+		if (t.attempts == 1)
 			CHECK(e->name, t.call.deadline, t.loop.actions.until);
-		if (e->attempts == 2)
+		if (e->retried)
 			CHECK(e->name, t.interrupt_fd, t.loop.channel);
 	}
 }

@@ -17,17 +17,19 @@
 #include <unistd.h>
 
 #include "base/os/task.h"
+#include "cmocka/clock.h"
 #include "lock/backend.h"
 #include "lock/expiry.h"
 #include "run/session.h"
 #include "run/transcript.h"
-#include "cmocka/clock.h"
 
 #define AT(ms) MS(100000 + (ms))
 #define IO_MS 2000
 #define TERM_MS 24398
 #define END_MS 29698
 #define REPLIES 8
+#define FIRST "listen 75, renew 75" /* the requests, unless a row has others \
+				     */
 
 struct answer {
 	enum result result;
@@ -81,21 +83,16 @@ task_unlock(void)
 }
 
 void
-task_die_with(pid_t parent)
+task_die_with(pid_t)
 {
-	(void)parent;
 	abort();
 }
 
 int
-timerfd_settime(
-    int fd, int flags, const struct itimerspec *spec, struct itimerspec *old)
+timerfd_settime(int, int, const struct itimerspec *spec, struct itimerspec *)
 {
 	int64_t at = MS(1000) * spec->it_value.tv_sec + spec->it_value.tv_nsec;
 
-	(void)fd;
-	(void)flags;
-	(void)old;
 	if (t.row.message != 0 && at > AT(t.row.message)) {
 		clock_now = AT(t.row.message);
 		t.row.message = 0;
@@ -154,9 +151,8 @@ perform(
 }
 
 static int
-watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
+watch(const struct lock *, struct pollfd *fds, int64_t *wake_at)
 {
-	(void)lock;
 	fds[0] = (struct pollfd){ t.socket, POLLIN, 0 };
 	if (t.row.wake != 0)
 		*wake_at = AT(t.row.wake);
@@ -242,11 +238,11 @@ play(const struct row *rows, size_t count)
 			row->outlasts ? PLAN_RENEW_OUTLAST : PLAN_RENEW_HOLD),
 		    DEADLINE_NEVER);
 		run_thread();
-		check(row->name, row->requests, row->news);
+		check(row->name, row->requests != NULL ? row->requests : FIRST,
+		    row->news);
 	}
 }
 
-#define FIRST "listen 75, renew 75"
 #define OK { .result = RESULT_OK }
 #define DOWN { .result = RESULT_BROKEN }
 #define GONE { .result = RESULT_LOST, .loss = LOCK_LOSS_GONE }
@@ -265,20 +261,16 @@ TEST(a_lease_is_renewed_at_each_interval)
 		    .requests = FIRST ", renew 150" },
 		{ .name = "a warning",
 		    .renewals = { { .warning = "mind" } },
-		    .requests = FIRST,
 		    .news = "warning: mind" },
 		{ .name = "a lease as long as expected",
-		    .renewals = { { .left = END_MS - 75 } },
-		    .requests = FIRST },
+		    .renewals = { { .left = END_MS - 75 } } },
 		{ .name = "a shorter lease",
 		    .renewals = { { .left = END_MS - 76 } },
-		    .requests = FIRST,
 		    .news = "warning: the lease was 1 ms shorter than "
 			    "expected: the server's clock jumped ahead, or "
 			    "another client shortened it" },
 		{ .name = "a cancelled renewal",
-		    .renewals = { { .result = RESULT_INTERRUPTED } },
-		    .requests = FIRST },
+		    .renewals = { { .result = RESULT_INTERRUPTED } } },
 	};
 
 	play(rows, COUNT(rows));
@@ -335,18 +327,15 @@ TEST(a_failed_renewal_is_repeated_with_growing_pauses)
 static const struct row losses[] = {
 	{ .name = "gone",
 	    .renewals = { GONE },
-	    .requests = FIRST,
 	    .news = "note: loss lost (why)" },
 	{ .name = "released by its script",
 	    .renewals = { { .result = RESULT_LOST,
 		.loss = LOCK_LOSS_RELEASED } },
-	    .requests = FIRST,
 	    .news = "note: returned lost (why)" },
 	{ .name = "reset, with --on-lost warn",
 	    .warns = true,
 	    .advisory = true,
 	    .renewals = { RESET },
-	    .requests = FIRST,
 	    .news = "note: loss reset (why)" },
 	{ .name = "a notification",
 	    .warns = true,
@@ -387,7 +376,6 @@ static const struct row losses[] = {
 	{ .name = "only a reset needs a confirmation",
 	    .confirms = true,
 	    .renewals = { GONE },
-	    .requests = FIRST,
 	    .news = "note: loss lost (why)" },
 	{ .name = "a confirmed reset --now",
 	    .confirms = true,

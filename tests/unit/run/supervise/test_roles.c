@@ -41,7 +41,7 @@ static struct fixture {
 static jmp_buf in_test;
 
 void
-loop_feed(struct loop *l, struct plan_event event)
+loop_feed(struct loop *, struct plan_event event)
 {
 	static const char *const names[PLAN_EVENT_KINDS] = {
 		[PLAN_ON_NOT_STARTED] = "NOT_STARTED",
@@ -54,7 +54,6 @@ loop_feed(struct loop *l, struct plan_event event)
 		[PLAN_ON_KEEPER_EXITING] = "KEEPER_EXITING",
 	};
 
-	(void)l;
 	t.event = event;
 	if (names[event.kind] != NULL)
 		called("%s", names[event.kind]);
@@ -86,9 +85,8 @@ reap(struct workload *w)
 }
 
 static void
-log_event(void *arg, enum message_event event, const char *text)
+log_event(void *, enum message_event event, const char *text)
 {
-	(void)arg;
 	transcript_add(event, text);
 }
 
@@ -354,37 +352,29 @@ static const struct {
 	bool command, file, advisory, ended;
 	enum ending ending;
 	bool pinged;
-	int64_t until;
+	int64_t until; /* 0: the end of the warm-up */
 } waits[] = {
-	{ .name = "running",
-	    .plan.stage = PLAN_RUNNING,
-	    .pinged = true,
-	    .until = WARM },
+	{ .name = "running", .plan.stage = PLAN_RUNNING, .pinged = true },
 	{ .name = "before the rest is named",
 	    .plan.stage = PLAN_DRAINING,
-	    .ended = true,
-	    .until = WARM },
+	    .ended = true },
 	{ .name = "after that",
 	    .plan = { .stage = PLAN_DRAINING, .named_awaited = true },
-	    .pinged = true,
-	    .until = WARM },
+	    .pinged = true },
 	{ .name = "detached processes",
-	    .plan = { .stage = PLAN_LINGERING, .kept = true },
-	    .until = WARM },
+	    .plan = { .stage = PLAN_LINGERING, .kept = true } },
 	{ .name = "after the call has returned",
 	    .plan = { .stage = PLAN_LINGERING,
 		.kept = true,
 		.returns_early = true,
 		.cause = PLAN_INTERRUPTED },
 	    .ended = true,
-	    .pinged = true,
-	    .until = WARM },
+	    .pinged = true },
 	{ .name = "a pending reset",
 	    .plan = { .stage = PLAN_STOPPING,
 		.lock = PLAN_RESET_PENDING,
 		.cause = PLAN_LOCK_LOSS },
-	    .pinged = true,
-	    .until = WARM },
+	    .pinged = true },
 	{ .name = "a reset",
 	    .plan = { .stage = PLAN_STOPPING, .lock = PLAN_RESET },
 	    .pinged = true,
@@ -407,8 +397,7 @@ static const struct {
 	{ .name = "a command's orphans",
 	    .plan = { .stage = PLAN_STOPPING, .cause = PLAN_TIMEOUT },
 	    .command = true,
-	    .ended = true,
-	    .until = WARM },
+	    .ended = true },
 	{ .name = "its work",
 	    .plan = { .stage = PLAN_STOPPING, .cause = PLAN_INTERRUPTED },
 	    .command = true,
@@ -435,7 +424,8 @@ TEST(the_keeper_waits_for_what_its_stage_needs)
 		plan->policy = &t.policy;
 		t.work.ended = waits[i].ended;
 		t.work.ending = waits[i].ending;
-		CHECK(row, t.loop->role->prepare(t.loop), waits[i].until);
+		CHECK(row, t.loop->role->prepare(t.loop),
+		    waits[i].until != 0 ? waits[i].until : WARM);
 		CHECK(row, fds[LOOP_PINGS].fd, waits[i].pinged ? PINGS : -1);
 		CHECK(row, fds[LOOP_WORKLOAD].fd, waits[i].ended ? -1 : EVENTS);
 		CHECK(row, fds[LOOP_CHANNEL].fd,
@@ -539,10 +529,8 @@ TEST(the_front_forwards_what_the_command_has_not_got)
 }
 
 static int
-note_start(void *arg, struct failure *warning)
+note_start(void *, struct failure *)
 {
-	(void)arg;
-	(void)warning;
 	called("started");
 	return 0;
 }

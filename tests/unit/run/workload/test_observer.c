@@ -24,29 +24,6 @@ uname(struct utsname *system)
 	return result;
 }
 
-TEST(a_zombies_status_stays_known_after_it_is_reaped)
-{
-	struct tree_process process;
-	struct observer o;
-	siginfo_t info;
-	/* gVisor shows 0, which must not pass for a success. */
-	int expected = kernel_is_gvisor() ? -1 : SIGKILL;
-	pid_t pid = fork();
-
-	if (pid == 0)
-		_exit(pause());
-	assert_true(pid > 0);
-	assert_true(tree_identify(pid, &process));
-	observer_begin(&o, &process, -1);
-	descriptors_close(&o.pidfd); /* from Linux 6.15 on, it has the status */
-	assert_int_equal(observer_status(&o), OBSERVER_RUNNING);
-	assert_int_equal(kill(pid, SIGKILL), 0);
-	assert_int_equal(waitid(P_PID, (id_t)pid, &info, WEXITED | WNOWAIT), 0);
-	assert_int_equal(observer_status(&o), expected);
-	assert_int_equal(waitpid(pid, NULL, 0), pid);
-	assert_int_equal(observer_status(&o), expected);
-}
-
 static pid_t
 observe_child(struct observer *o)
 {
@@ -55,6 +32,22 @@ observe_child(struct observer *o)
 	assert_true(tree_identify(child_start(NULL), &process));
 	observer_begin(o, &process, -1);
 	return process.pid;
+}
+
+TEST(a_zombies_status_stays_known_after_it_is_reaped)
+{
+	struct observer o;
+	/* gVisor shows 0, which must not pass for a success. */
+	int expected = kernel_is_gvisor() ? -1 : SIGKILL;
+	pid_t pid = observe_child(&o);
+
+	descriptors_close(&o.pidfd); /* from Linux 6.15 on, it has the status */
+	assert_int_equal(observer_status(&o), OBSERVER_RUNNING);
+	assert_int_equal(kill(pid, SIGKILL), 0);
+	child_await(pid, WEXITED);
+	assert_int_equal(observer_status(&o), expected);
+	assert_int_equal(waitpid(pid, NULL, 0), pid);
+	assert_int_equal(observer_status(&o), expected);
 }
 
 static bool

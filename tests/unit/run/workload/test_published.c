@@ -6,11 +6,11 @@
 #include <poll.h>
 #include <sys/prctl.h>
 
+#include "cmocka/needs.h"
 #include "run/child.h"
 #include "run/workload/command.h"
 #include "run/workload/script.h"
 #include "run/workload/workload.h"
-#include "cmocka/needs.h"
 
 #define FAMILY_MAX 16
 
@@ -238,12 +238,6 @@ static const struct rest rests[] = {
 	    .empty = true },
 };
 
-static void
-leave_session(void)
-{
-	setsid();
-}
-
 static bool
 is_empty(const struct rest *row, pid_t pid)
 {
@@ -273,7 +267,7 @@ is_empty(const struct rest *row, pid_t pid)
 static void
 check_rest(const struct rest *r)
 {
-	pid_t pid = child_start(r->own_session ? leave_session : NULL);
+	pid_t pid = child_start(r->own_session ? child_lead_session : NULL);
 	int directory = proc_open(PROC_PATH("%d", pid));
 
 	if (r->zombie && kill(pid, SIGKILL) == 0)

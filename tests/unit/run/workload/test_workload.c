@@ -17,6 +17,8 @@
 #include "base/os/descriptors.h"
 #include "base/os/kernel.h"
 #include "base/os/signals.h"
+#include "cmocka/clock.h"
+#include "cmocka/needs.h"
 #include "lock/backend.h"
 #include "lock/expiry.h"
 #include "run/child.h"
@@ -30,8 +32,6 @@
 #include "run/workload/scheduling.h"
 #include "run/workload/script.h"
 #include "run/workload/survey.h"
-#include "cmocka/clock.h"
-#include "cmocka/needs.h"
 
 #define NOW MS(100000)
 
@@ -55,13 +55,12 @@ static struct fixture {
 
 /* With this lease, the renewal is due in 3 s, and TERM in 24398 ms. */
 static int
-set_up(void **state)
+set_up(void **)
 {
 	static char shell[] = "/bin/sh", option[] = "-c", script[] = "exit 3";
 	static struct tree tree;
 	struct terms terms;
 
-	(void)state;
 	memset(&tree, 0, sizeof(tree));
 	t = (struct fixture){ .work = { .kind = &command_kind,
 				  .known = &tree,
@@ -194,9 +193,8 @@ TEST(a_command_is_followed_through_its_stops_to_its_end)
 
 /* A workload_judge. */
 static void
-judge(void *arg, struct tree *tree, size_t first)
+judge(void *, struct tree *tree, size_t first)
 {
-	(void)arg;
 	for (size_t i = first; i < tree->count; i++)
 		tree->known[i].membership = tree->known[i].pid == t.spared
 						? t.membership
@@ -300,9 +298,8 @@ TEST(a_group_has_each_process_once_and_no_more_than_fit)
 }
 
 static struct tree *
-find_nothing(const struct workload *w)
+find_nothing(const struct workload *)
 {
-	(void)w;
 	clock_now += t.walk_takes;
 	clock_used += t.walk_uses;
 	return NULL;
@@ -886,19 +883,16 @@ TEST(a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop)
 
 /* A kind's search(), which is called once in each round of signals. */
 static void
-note_round(struct workload *w, int signal, tree_found *found, void *arg)
+note_round(struct workload *w, int signal, tree_found *, void *)
 {
-	(void)found;
-	(void)arg;
 	if (t.round_count < COUNT(t.rounds))
 		t.rounds[t.round_count++] = signal;
 	t.search_until = w->search_until;
 }
 
 static void
-reap_nothing(struct workload *w)
+reap_nothing(struct workload *)
 {
-	(void)w;
 }
 
 /* Without pidfds there are no scripts. */

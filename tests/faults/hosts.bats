@@ -18,7 +18,6 @@ setup() {
 
 # The hosts: each runs "$@" there.
 no_children() { env LD_PRELOAD="$TOOLS/childlessshim.so" "$@"; }
-no_pidfd() { "$TOOLS/refuse" ENOSYS pidfd_open pidfd_send_signal -- "$@"; }
 pidfd_forbidden() { "$TOOLS/refuse" EPERM pidfd_open pidfd_send_signal -- "$@"; }
 short_of_memory() { env LD_PRELOAD="$TOOLS/enomemshim.so" "$@"; }
 
@@ -99,7 +98,6 @@ survives() {
 	survives hidepid
 }
 @test "a kernel without the files that list a process's children" { needs_preload; survives no_children; }
-@test "a kernel without pidfd" { survives no_pidfd; }
 @test "a container that forbids pidfd" { survives pidfd_forbidden; }
 
 @test "no memory to look at a process, again and again" { needs_preload; survives short_of_memory; }

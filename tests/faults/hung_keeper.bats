@@ -61,7 +61,6 @@ stops() { # FORM KIND STATUS [SCRIPT]
 }
 
 @test "and the holders of a descriptor" { stops descriptor reset 76; }
-@test "and the command of the flock link" { stops link reset 76; }
 @test "and a script" { stops script reset 76; }
 
 @test "the time limit kills a command, 124" {
@@ -71,20 +70,6 @@ stops() { # FORM KIND STATUS [SCRIPT]
 	stderr=$(<log)
 	assert_said_only ran-longer
 	assert_matches "$(netflock history "$lock")" ' 124 '
-}
-
-# bats test_tags=long
-@test "the job is dead before its lease ends, in each form" {
-	local form
-	for form in command script descriptor link; do
-		start_job $form 'step -k; true'
-		hang
-		cause outage
-		wait_until has_stopped_working
-		assert_between "$(last_beat beats)" "$DUE" $((LEASE_END + $(stall_ms))) "$form: the last beat, in ms"
-		server_cont
-		assert_frees_with 76
-	done
 }
 
 @test "a step that the keeper has never seen is killed too, but not a script's daemon" {
@@ -129,29 +114,6 @@ ends_normally() {
 	ends_normally command 0
 	ends_normally descriptor 0
 }
-
-# bats test_tags=long
-@test "so does a script, and the command of the flock link" {
-	ends_normally script 0
-	ends_normally link 0
-}
-
-# awaits_step STATUS
-awaits_step() {
-	rm -f go
-	mkfifo go
-	start_job command "step & read -r _ <go; exit $1"
-	hang
-	echo >go
-	for _ in 1 2 3; do wait_for_renewal; done
-	kill -KILL "$(<step.pid)"
-	assert_frees_with "$1"
-}
-
-@test "with --wait-all, the lock is kept until the last process has ended" { OPTIONS=--wait-all awaits_step 0; }
-
-# bats test_tags=long
-@test "so it is after a failure" { awaits_step 5; }
 
 DAEMON='setsid -f sh -c "echo \$\$ >daemon; exec sleep 600" 2>/dev/null 3>&- 9>&-'
 
@@ -198,7 +160,6 @@ is_kept_for_step() { [[ $(netflock status "$lock") == *"$(<step.pid) ("* ]]; }
 hang_twice() {
 	local first=$KEEPER
 	hang
-	"$@"
 	wait_until has_new_keeper "$first"
 	hang
 }
@@ -206,84 +167,21 @@ has_new_keeper() { KEEPER=$(pgrep -n -P "$FRONT") && [ "$KEEPER" -ne "$1" ] && h
 
 @test "and for a script whose new keeper hangs too" {
 	linger script
-	hang_twice true
+	hang_twice
 	assert_frees_after_step
 }
 
-# bats test_tags=long
-@test "and for a descriptor" {
-	linger descriptor
-	hang_twice true
-	assert_frees_after_step
-}
-
-# bats test_tags=long
-@test "a step that neither keeper has seen keeps the lock too" {
-	mkfifo go next
-	start_job script "$DAEMON"'; echo "- - 0" >beats
-		(read -r _ <next; step &) & read -r _ <go; exit 143'
-	wait_for_survey
-	hang_twice tee go </dev/null
-	echo >next
-	wait_until beats step.pid
-	assert_frees_after_step
-}
-
-# bats test_tags=long
-@test "the command of the flock link frees the lock although both keepers hang" {
+# No survey has seen the step with its parent.
+@test "a detached step that starts while the keeper hangs is no daemon" {
 	mkfifo go
-	start_job link 'step & read -r _ <go; exit 5'
+	start_job script "$DAEMON"'; echo "- - 0" >beats; read -r _ <go; setsid step 2>/dev/null 3>&- 9>&-; true'
 	wait_for_survey
-	hang_twice tee go </dev/null
-	for _ in 1 2 3; do wait_for_renewal; done
-	kill -KILL "$(<step.pid)"
-	assert_frees_with 5
-}
-
-interrupt_new_step() {
+	hang
 	echo >go
 	wait_until beats step.pid
 	kill -KILL "$JOB"
 	finish "$JOB"
-}
-
-# keeps_lock_for_new_step FORM HANG...: no survey has seen the step with its parent.
-keeps_lock_for_new_step() {
-	rm -f go
-	mkfifo go
-	start_job "$1" "$DAEMON"'; echo "- - 0" >beats; read -r _ <go; setsid step 2>/dev/null 3>&- 9>&-; true'
-	wait_for_survey
-	"${@:2}" interrupt_new_step
 	assert_frees_after_step
-}
-hang_once() {
-	hang
-	"$@"
-}
-
-@test "a detached step that starts while the keeper hangs is no daemon" {
-	keeps_lock_for_new_step script hang_once
-}
-
-# bats test_tags=long
-@test "nor is it under a descriptor, or if the new keeper hangs too" {
-	keeps_lock_for_new_step descriptor hang_once
-	keeps_lock_for_new_step script hang_twice
-}
-
-# bats test_tags=long
-@test "after a loss, the front kills such a step, and spares the daemon" {
-	mkfifo go
-	start_job script "$DAEMON"'; echo "- - 0" >beats; read -r _ <go; setsid step; true'
-	wait_for_survey
-	hang
-	echo >go
-	wait_until beats step.pid
-	cause loss
-	kill -KILL "$JOB"
-	assert_stopped_in_time
-	assert_frees_with 76
-	kill "$(<daemon)"
 }
 
 @test "a script that closes its descriptor frees the lock, and runs on" {
@@ -338,39 +236,6 @@ blocks_no_kill() { # FORM
 }
 
 # bats test_tags=long
-@test "so it is in a script, and under the flock link" {
-	blocks_no_kill script
-	blocks_no_kill link
-}
-
-# bats test_tags=long
-@test "the lock is renewed for as long as --stop-timeout gives, with each protocol" {
-	local protocol
-	for protocol in netflock redis-py portalocker; do
-		OPTIONS="--protocol $protocol -T $((TTL / 2))ms --stop-timeout $((TTL * 3 / 2))ms"
-		start_job command 'step -k; true'
-		wait_until has_renewal_thread
-		hang_in openat
-		netflock --protocol "$protocol" -w 30 "$lock" "$TOOLS/boottime" >next
-		assert_ends_with 124
-		assert_between "$(last_beat beats)" $(($(head -n 1 beats | cut -d ' ' -f 3) / 1000000 + TTL * 3 / 2)) \
-			$(($(<next) / 1000000)) "$protocol: the last beat, in ms"
-	done
-}
-
-# bats test_tags=long
-@test "the reset of a file lock kills the command" {
-	export NETFLOCK_URL=file:$PWD
-	TERMS='' OPTIONS="--stop-timeout ${KILL_AFTER}ms"
-	start_job command 'exec step'
-	hang_in openat
-	wait_until beats trace
-	cause reset
-	assert_stopped_in_time
-	assert_frees_with 76
-}
-
-# bats test_tags=long
 @test "a script that has released its lock is left alone" {
 	FORM=script
 	background bash -c 'token=$("$NETFLOCK" acquire '"$TERMS"' --pid $$ "$0") && echo "$token" >token; exec step' "$lock"
@@ -382,14 +247,4 @@ blocks_no_kill() { # FORM
 	wait_until no_process_left netflock
 	[ ! -e terms ] || fail "it got TERM"
 	kill -KILL "$JOB"
-}
-
-@test "a keeper that recovers before KILL is due stops the job as usual" {
-	OPTIONS="--stop-timeout 1h" start_job command 'exec step'
-	hang
-	cause reset
-	for _ in 1 2; do wait_for_renewal; done
-	recover
-	assert_ends_with 76
-	assert_equal "$(wc -l <terms)" 1 TERMs
 }

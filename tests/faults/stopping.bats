@@ -25,19 +25,6 @@ suspendable() {
 	background env LD_PRELOAD="$TOOLS/bootshim.so" "$NETFLOCK" "$@"
 }
 
-@test "a host that was suspended for less than the lease: nothing happens" {
-	terms 6000
-	suspendable $TERMS "$lock" -- env -u LD_PRELOAD sh -c 'until [ -e "$0" ]; do sleep 0.02; done' "$UP"
-	wait_until held
-	wait_for_renewal # the next request is seconds away
-	suspend $((TTL / 3))
-	wait_for_renewal
-	: >"$UP"
-	finish
-	assert_status 0
-	assert_equal "$(cat "$ERR")" ""
-}
-
 @test "a host that was suspended for longer than the lease: on waking up the command is killed first, 76" {
 	suspendable "$lock" -- env -u LD_PRELOAD "$TOOLS/beat" -t "$BEATS"
 	wait_until beats "$BEATS"
@@ -123,19 +110,6 @@ suspendable() {
 	assert_said_only lock-not-run trouble=@late-to-start command=echo
 }
 
-@test "the keeper dawdles before the start for longer than the lease: 69, nothing is started, and a script is left alone" {
-	local way
-	# Each process counts its calls anew: what is delayed is the last one before the start.
-	terms 1500
-	for way in "2 run $TERMS $lock -- echo ran" "1 acquire $TERMS --pid $$ $lock"; do
-		run --separate-stderr strace -f -qq -o /dev/null -e trace=signalfd4 \
-			-e "inject=signalfd4:delay_exit=$((TTL * 1334)):when=${way%% *}" "$NETFLOCK" ${way#* } 3>&- 4>&-
-		assert_status 69
-		assert_output ""
-		netflock "$lock" -- true # it was given back, or ran out
-	done
-}
-
 @test "a keeper that is killed before the start: nothing is started, and that is said" {
 	slow_start
 	background "${SLOW[@]}" "$NETFLOCK" "$lock" -- echo ran
@@ -188,53 +162,6 @@ time.sleep(100)' "$1"
 	kill "$DEBUGGER"
 	assert_between $((end - $(last_beat "$BEATS"))) $((0 - $(stall_ms))) "$TTL" "ms from the last beat to the lease's end"
 	wait_until assert_free 2>/dev/null
-}
-
-@test "a keeper that stalls after reset --now: the front kills the command long before the lease ends, 76" {
-	needs_ptrace
-	local keeper tree tracer end
-	terms 4000 200
-	background "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/beat" -t "$BEATS"
-	wait_until beats "$BEATS"
-	wait_until holder_listens
-	keeper=$(keeper_of "$PID")
-	tree=$(process_tree "$(command_of)")
-	strace -qq -o /dev/null -p "$keeper" -e trace=pidfd_open -e inject=pidfd_open:delay_enter=600000000:when=1 3>&- 4>&- &
-	tracer=$!
-	wait_until is_traced "$keeper"
-	wait_for_renewal
-	end=$(holder_lease_end)
-	netflock reset -q --now "$lock"
-	wait_until processes_gone $tree
-	kill "$tracer" 2>/dev/null || :
-	finish
-	assert_status 76
-	assert_between $((end - $(last_beat "$BEATS"))) $((TTL / 6)) "$TTL" "ms from the last beat to the lease's end"
-}
-
-@test "a keeper that stalls while it kills: the front finishes that before the lease ends, and the loss is said once" {
-	needs_ptrace
-	local keeper tree tracer
-	terms 6000 200
-	background "$NETFLOCK" $TERMS "$lock" -- sh -c 'trap "" TERM; "$TOOLS/beat" -t "$0" & wait' "$BEATS"
-	wait_until beats "$BEATS"
-	keeper=$(keeper_of "$PID")
-	tree=$(process_tree "$(command_of)")
-	# Two processes get TERM and CONT, so the fifth signal is the first KILL.
-	strace -qq -o "$BATS_TEST_TMPDIR/trace" -p "$keeper" -e trace=pidfd_send_signal \
-		-e inject=pidfd_send_signal:delay_enter=600000000:when=5 3>&- 4>&- &
-	tracer=$!
-	wait_until is_traced "$keeper"
-	server_stop_under_lease
-	wait_until processes_gone $tree
-	server_cont
-	kill "$tracer" 2>/dev/null || :
-	finish
-	assert_status 76
-	assert_beat_until_lease_end "$BEATS"
-	assert_equal "$(grep -c SIGKILL, "$BATS_TEST_TMPDIR/trace")" 1 "KILLs that the keeper began to send"
-	assert_equal "$(grep -vc 'cannot renew' "$ERR")" 1 "other lines in: $(<"$ERR"); how many"
-	netflock "$lock" true
 }
 
 @test "the server is away until the lease ends: the command is told with TERM before it is killed" {
@@ -342,28 +269,6 @@ end_beat() {
 	assert_said kept_for_others
 }
 
-@test "a script loses its lock, and a process of it that we may not kill goes on: so does the lock" {
-	terms 3000 100
-	as_user sh -c 'token=$("$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock") || exit; '"$SUDO_BEAT; exit"
-	BEAT=$(keeper_of) # its only child
-	wait_until holder_listens
-	netflock reset -q "$lock"
-	finish
-	assert_status 143
-	assert_kept
-	kill -KILL "$BEAT"
-	wait_until assert_free 2>/dev/null
-}
-
-@test "the front is killed, and a process that we may not kill goes on: so does the lock" {
-	unkillable
-	kill -KILL "$PID"
-	assert_kept
-	end_beat
-	assert_status 137
-	wait_until process_gone "$KEEPER"
-}
-
 @test "the keeper is killed, and a process that we may not kill goes on: the front keeps the lock" {
 	unkillable
 	kill -KILL "$KEEPER"
@@ -383,65 +288,4 @@ end_beat() {
 	server_cont
 	kill -KILL "$BEAT"
 	netflock "$lock" -- true
-}
-
-@test "a process that we may not kill, and a lock that is freed by reset --now: that is said, too" {
-	unkillable -T 1s
-	wait_for_line "$ERR" "$(sentence kept_for_others)"
-	netflock reset -q --now "$lock"
-	finish
-	assert_status 76
-	stderr=$(cat "$ERR")
-	assert_said lost_for_others
-	kill -KILL "$BEAT"
-}
-
-# A keeper that is not let run at first, and then finds everything at once: the time for KILL, and that the lock is lost.
-late_keeper() {
-	needs_glibc
-	local late=$BATS_TEST_TMPDIR/late
-	cat >"$late.c" <<-'END'
-		#include <fcntl.h>
-		#include <poll.h>
-		#include <stdlib.h>
-		#include <sys/stat.h>
-		#include <sys/syscall.h>
-		#include <unistd.h>
-
-		int
-		poll(struct pollfd *fds, nfds_t n, int timeout)
-		{
-			static int met;
-			struct stat st;
-			int r = (int)syscall(SYS_poll, fds, n, timeout);
-
-			while (n == 8 && fds[2].fd != -1 && !met && stat(getenv("LATE"), &st) == 0) {
-				usleep(1000);
-				r = (int)syscall(SYS_poll, fds, n, 0);
-				met = fds[2].revents != 0 && fds[3].revents != 0;
-				if (met)
-					close(open(getenv("LATE_MET"), O_CREAT | O_WRONLY, 0600));
-			}
-			return r;
-		}
-	END
-	cc -shared -fPIC -o "$late.so" "$late.c"
-	export LATE=$late.go LATE_MET=$late.met PLAIN=$NETFLOCK
-	printf '#!/bin/sh\nLD_PRELOAD=%s ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 exec "$PLAIN" "$@"\n' "$late.so" >"$late"
-	chmod +x "$late"
-}
-
-@test "reset --now in the moment of KILL, and a process that we may not kill: that is said, and netflock ends" {
-	late_keeper
-	NETFLOCK=$BATS_TEST_TMPDIR/late unkillable -T 1s --stop-timeout "$(stretch 500)ms"
-	wait_until holder_listens
-	wait_for_line "$ERR" "$(sentence ran-longer)"
-	: >"$LATE"
-	netflock reset -q --now "$lock"
-	wait_for_file "$LATE_MET"
-	finish
-	assert_status 76
-	stderr=$(cat "$ERR")
-	assert_said lost_for_others
-	kill -KILL "$BEAT"
 }

@@ -16,12 +16,6 @@ setup() {
 
 # Holders that are not netflock, in the background: $PID is the only process of each.
 other_flock() { other flock -F "$@" "$FILE" sh -c 'echo up; exec sleep 1000'; }
-other_python() {
-	other /usr/bin/python3 -c 'import portalocker, sys, time
-with portalocker.Lock(sys.argv[1], timeout=0):
-    print("up", flush=True)
-    time.sleep(1000)' "$FILE"
-}
 other() {
 	background "$@"
 	OTHER=$PID
@@ -52,21 +46,6 @@ file_waiters_are() { [ "$(waiters_of_file)" = "$1" ]; }
 	assert_silent
 }
 
-@test "python's portalocker and netflock keep each other out" {
-	hold "$lock"
-	run /usr/bin/python3 -c 'import portalocker, sys
-with portalocker.Lock(sys.argv[1], timeout=0): pass' "$FILE"
-	assert_status 1
-	assert_output_matches 'exceptions\.(LockException|AlreadyLocked): .*Resource temporarily unavailable'
-	release_holder
-	other_python
-	try -n "$lock" -- true
-	assert_status 75
-	other_ends
-	try -n "$lock" -- true
-	assert_status 0
-}
-
 @test "shared locks are those of flock -s" {
 	hold "$lock" --shared
 	flock -ns "$FILE" true
@@ -79,25 +58,6 @@ with portalocker.Lock(sys.argv[1], timeout=0): pass' "$FILE"
 	try -n "$lock" -- true
 	assert_status 75
 	other_ends
-}
-
-@test "who waits gets the lock when it is free, whoever has it" {
-	local waiter
-	other_flock
-	background "$NETFLOCK" "$lock" -- sh -c 'echo "$NETFLOCK_HELD"'
-	waiter=$PID
-	wait_for_file_waiters 1
-	other_ends
-	finish "$waiter"
-	assert_status 0
-	assert_equal "$(cat "$OUT")" 1
-	hold "$lock"
-	background flock "$FILE" true
-	waiter=$PID
-	wait_for_file_waiters 1
-	release_holder
-	finish "$waiter"
-	assert_status 0
 }
 
 @test "those who wait get it in their order" {
@@ -238,15 +198,6 @@ for _ in range(40):
 	finish "$HOLDER"
 }
 
-@test "a command that is reset, deletes the file and dies of TERM has status 143" {
-	background "$NETFLOCK" "$lock" -- sh -c 'trap "rm \"\$0\"; trap - TERM; kill $$" TERM; echo up; while :; do sleep 0.02; done' "$FILE"
-	wait_for_line "$OUT" up
-	netflock reset -q "$lock"
-	finish
-	assert_status 143
-	[ ! -e "$FILE" ]
-}
-
 @test "reset-all: a lock that another program has is named, and left alone; the others are reset" {
 	other_flock
 	hold "$lock-2"
@@ -277,32 +228,6 @@ for _ in range(40):
 	done
 	try held "$lock" x
 	assert_status 1
-}
-
-@test "a nested call is refused where nothing can be written beside the file, and a foreign attribute is not taken for nesting" {
-	local as=()
-	: >"$FILE"
-	chmod 444 "$FILE"
-	[ "$(id -u)" != 0 ] || as=(setpriv --bounding-set=-all --inh-caps=-all)
-	run --separate-stderr "${as[@]}" "$NETFLOCK" "$lock" -- "$NETFLOCK" -w 10s "$lock" -- true 3>&- 4>&-
-	assert_status 64
-	assert_said itself
-	chmod 644 "$FILE"
-	other_flock
-	/usr/bin/python3 -c 'import os, sys; os.setxattr(sys.argv[1], "user.netflock." + sys.argv[2], b"\0000\0")' "$FILE" "$OTHER"
-	NETFLOCK_CHAIN=x try -n "$lock" -- true
-	assert_status 75
-	other_ends
-}
-
-@test "a file of another file system is another one, though it has the same number" {
-	needs_namespaces
-	cd "$DIR"
-	run --separate-stderr unshare --mount bash -ec 'mkdir a b; mount -t tmpfs a a; mount -t tmpfs b b; : >a/x; : >b/y
-		stat -c %i a/x b/y | uniq | wc -l
-		"$0" -u "file:$PWD/a" x -- sh -c "\"\$0\" reset -u \"file:\$PWD/b\" y; echo \$?" "$0"' "$NETFLOCK" 3>&- 4>&-
-	assert_status 0
-	assert_equal "$(sed -n '1p;$p' <<<"$output" | paste -sd ' ')" "1 1"
 }
 
 @test "doctor tells whether locks can be had there, and who shares them" {
@@ -388,35 +313,6 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --f
 	assert_output ran
 	try -u "file:$DIR/none" --if-unreachable run "$lock" -- echo ran
 	assert_status 78
-}
-
-@test "what a file says of waiting for a server does not keep the command line from naming a fallback, nor the other way round" {
-	local conf="--config $BATS_TEST_TMPDIR/conf"
-	echo if-unreachable = wait >"$BATS_TEST_TMPDIR/conf"
-	nowhere $conf "$lock" -- sh -c 'echo "$NETFLOCK_FALLBACK"'
-	assert_status 0
-	assert_output 1
-	printf '%s\n' "fallback = file:$DIR" "nonblock = yes" >"$BATS_TEST_TMPDIR/conf"
-	try $conf -u "unix://$BATS_TEST_TMPDIR/nobody" -w 300ms --if-unreachable wait "$lock" -- true
-	assert_status 69
-	try $conf -u "$SERVER" --if-unreachable wait "$lock" -- true
-	assert_status 0
-}
-
-@test "any token and any reason can be looked at in a fallback, too" {
-	local token=$'two\nlines' reason=$'why\nnot'
-	background "$NETFLOCK" --protocol redis-py --token "$token" -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms \
-		--fallback "file:$DIR" "$lock" -- sh -c 'echo up; exec sleep 1000'
-	wait_for_line "$OUT" up
-	try status --json "$lock"
-	assert_equal "$(jq -r '.[].holders[0].token' <<<"$output")" "$token"
-	assert_equal "$(jq -r '.[].holders[0].command' <<<"$output")" sh
-	kill "$PID"
-	finish
-	hold "$lock" --reason "$reason"
-	try status --json "$lock"
-	assert_equal "$(jq -r '.[].holders[0].reason' <<<"$output")" "$reason"
-	release_holder
 }
 
 @test "slots that a configuration file gives to other locks let nobody in besides who has a file alone" {

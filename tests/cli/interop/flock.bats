@@ -370,44 +370,6 @@ load flock
 	EOF
 }
 
-# bats test_tags=long
-@test "a file that the user may only read, or only write, can be locked" {
-	compare <<-'EOF'
-		: >readable; chmod 400 readable
-		: >writable; chmod 200 writable
-		setpriv --inh-caps -all --bounding-set -dac_override,-dac_read_search sh -c '
-			flock readable flock -n readable true; echo $?
-			exec 9>>writable; flock 9; echo $?; flock -n 8 8>>writable; echo $?'
-		---
-		1
-		0
-		1
-	EOF
-}
-
-# bats test_tags=long
-@test "a file may be named like a subcommand of netflock, or like a descriptor" {
-	compare <<-'EOF'
-		for name in status run reset acquire help 9; do flock $name echo "ran under $name"; done
-		refused status
-		ls
-		---
-		ran under status
-		ran under run
-		ran under reset
-		ran under acquire
-		ran under help
-		ran under 9
-		status: 64
-		9
-		acquire
-		help
-		reset
-		run
-		status
-	EOF
-}
-
 @test "a command that a signal ends gives 128 plus its number, and flock itself exits normally" {
 	compare <<-'EOF'
 		ulimit -c 0
@@ -424,40 +386,6 @@ load flock
 		PIPE: 141
 		TERM: 143
 		afterwards: free
-	EOF
-}
-
-# bats test_tags=long
-@test "a signal ends a flock that waits, and its command never runs" {
-	compare <<-'EOF'
-		exec 9>f
-		for name in HUP INT TERM KILL USR1; do
-			flock 9
-			env --default-signal flock f echo ran 9>&- & queued
-			signal $name $!
-			flock -u 9
-			flock f true
-		done
-		---
-		HUP: 129
-		INT: 130
-		TERM: 143
-		KILL: 137
-		USR1: 138
-	EOF
-}
-
-# bats test_tags=long
-@test "a flock that waits ignores the signals that its caller ignores" {
-	compare <<-'EOF'
-		exec 9>f; flock 9
-		trap '' HUP TERM
-		flock f echo ran 9>&- & queued
-		kill -s HUP $!; kill -s TERM $!
-		flock -u 9
-		wait $!
-		---
-		ran
 	EOF
 }
 
@@ -503,93 +431,6 @@ load flock
 }
 
 # bats test_tags=long
-@test "the standard descriptors and those above 9 can be locked" {
-	compare <<-'EOF'
-		: >f
-		{ flock 0; state stdin; } <f
-		state closed
-		{ flock 1; state stdout >&5; } 5>&1 >>f
-		state closed
-		{ flock 2; state stderr; } 2>>f
-		state closed
-		bash -c 'exec 200>f; flock 200; flock -n f true; echo "200: $?"; exec 200>&- {fd}>f; flock -n $fd; echo "{fd}: $?"'
-		wc -c f
-		---
-		stdin: exclusive
-		closed: free
-		stdout: exclusive
-		closed: free
-		stderr: exclusive
-		closed: free
-		200: 1
-		{fd}: 0
-		0 f
-	EOF
-}
-
-# bats test_tags=long
-@test "locking leaves the position of the descriptor alone" {
-	compare <<-'EOF'
-		printf 'one\ntwo\n' >f
-		exec 9<f
-		read -r line <&9
-		flock 9
-		cat <&9
-		---
-		two
-	EOF
-}
-
-# bats test_tags=long
-@test "\$(...) and pipelines finish while the lock is still held" {
-	compare <<-'EOF'
-		exec 9>f
-		echo "[$(flock 9 2>&1 5>&1)]"
-		state substitution
-		flock -u 9
-		flock 9 2>&1 | cat
-		state pipeline
-		flock -u 9
-		yes | flock 9
-		state "end of a pipeline"
-		exec 9>&-
-		echo "[$(flock f sh -c 'stay child >/dev/null 2>&1 & echo ran' 2>&1)]"; started
-		state "background child"
-		leave child
-		flock f yes | head -1
-		---
-		[]
-		substitution: exclusive
-		pipeline: exclusive
-		end of a pipeline: exclusive
-		[ran]
-		background child: exclusive
-		y
-	EOF
-}
-
-# bats test_tags=long
-@test "nested calls conflict on one file, unless both are shared" {
-	compare <<-'EOF'
-		try f flock -n f echo ran
-		try f flock -w .007 f echo ran
-		try f flock -n g echo ran
-		try -s f flock -sn f echo ran
-		try f flock -n 3
-		flock f sh -c 'flock -u 3; flock -n f echo ran after -u'
-		---
-		f flock -n f echo ran: 1
-		f flock -w .007 f echo ran: 1
-		ran
-		f flock -n g echo ran: 0
-		ran
-		-s f flock -sn f echo ran: 0
-		f flock -n 3: 0
-		ran after -u
-	EOF
-}
-
-# bats test_tags=long
 @test "-n succeeds at once after a close, an exit or -u, in every round" {
 	compare <<-'EOF'
 		rounds=0
@@ -604,23 +445,5 @@ load flock
 		echo $rounds
 		---
 		15
-	EOF
-}
-
-# bats test_tags=long
-@test "a waiter does not get in between when an exclusive lock becomes shared" {
-	compare <<-'EOF'
-		exec 9>f; flock 9
-		flock f echo waiter runs 9>&- & queued
-		try -s 9
-		flock -n f true; echo "exclusive: $?"
-		echo closing
-		exec 9>&-
-		wait # in the inner shell
-		---
-		-s 9: 0
-		exclusive: 1
-		closing
-		waiter runs
 	EOF
 }

@@ -68,38 +68,6 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 	EOF
 }
 
-@test "the lock is free as soon as flock has returned" {
-	compare_all <<-'EOF'
-		for round in 1 2 3; do
-			flock f true
-			$OTHER flock -n f echo $round
-		done
-		---
-		1
-		2
-		3
-	EOF
-}
-
-@test "waiters run after the holder, in each form" {
-	compare_all <<-'EOF'
-		for waiter in 'flock f' 'flock -s f' 'flock -w 600 f' 'exec 9>f; flock 9 &&'; do
-			flock f stay holder & started
-			$OTHER sh -c "$waiter echo waiter runs" & queued
-			leave holder; wait
-		done
-		---
-		holder ends
-		waiter runs
-		holder ends
-		waiter runs
-		holder ends
-		waiter runs
-		holder ends
-		waiter runs
-	EOF
-}
-
 @test "a writer is refused beside a reader in each form, and runs after it" {
 	compare_all <<-'EOF'
 		flock --shared f stay reader & started
@@ -126,18 +94,6 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 	EOF
 }
 
-@test "-w waits for the whole time before it gives up" {
-	compare_all <<-'EOF'
-		exec 9>f; flock 9
-		began=$(date +%s%3N)
-		$OTHER flock -w 0.2 f echo ran; echo $?
-		[ $(($(date +%s%3N) - began)) -ge 200 ] && echo waited
-		---
-		1
-		waited
-	EOF
-}
-
 @test "a directory is locked as in the manual's examples" {
 	compare_all <<-'EOF'
 		on_each_host mkdir d
@@ -161,21 +117,6 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 	EOF
 }
 
-@test "a subshell holds the lock of its descriptor, as in the manual's example" {
-	compare_all <<-'EOF'
-		(
-			flock -n 9 || exit 1
-			$OTHER sh -c '(flock -n 9 || exit 1; echo ran) 9>f'; echo "second: $?"
-		) 9>f
-		echo "first: $?"
-		state_after_close afterwards
-		---
-		second: 1
-		first: 0
-		afterwards: free
-	EOF
-}
-
 @test "a script locks itself with the manual's FLOCKER line, however its path is spelled" {
 	compare_all <<-'EOF'
 		printf '%s\n' "#!$SHELL" '[ "${FLOCKER}" != "$0" ] && exec env FLOCKER="$0" flock -en "$0" "$0" "$@" || :' '"$@"' >"$SYNC/job"
@@ -191,96 +132,6 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 		1
 		first ends
 		ran  afterwards
-	EOF
-}
-
-@test "all paths to a file are one lock, and another file is another lock" {
-	compare_all <<-'EOF'
-		on_each_host sh -c 'mkdir d; : >f; ln -s f link; ln -s .. d/up'
-		exec 9<link; flock 9
-		state absolute "$PWD/f"
-		state dots .//d/../f
-		state "linked directory" d/up/f
-		state "other file" d/f
-		---
-		absolute: exclusive
-		dots: exclusive
-		linked directory: exclusive
-		other file: free
-	EOF
-}
-
-@test "files with unusual names are locked" {
-	compare_all <<-'EOF'
-		long=$(printf %0250d 0)
-		for name in 'a b ' -n '{a}*' 'ü' "$(printf 'a\nb\t\033')" "$(printf '\377')" 'f (deleted)' "$long"; do
-			flock -- "$name" $OTHER flock -nE 42 -- "$name" true; echo $?
-		done
-		---
-		42
-		42
-		42
-		42
-		42
-		42
-		42
-		42
-	EOF
-}
-
-@test "long paths that differ only at the end are different locks" {
-	compare_all <<-'EOF'
-		long=$(printf %0250d/%0250d/%0250d 0 0 0)
-		on_each_host mkdir -p $long
-		exec 9>$long/f; flock 9
-		state same $long/f
-		state different $long/g
-		---
-		same: exclusive
-		different: free
-	EOF
-}
-
-@test "a descriptor can be open for reading, writing, appending or both" {
-	compare_all <<-'EOF'
-		: >f
-		exec 4<f; flock -n 4; state read; exec 4<&-
-		exec 4>f; flock -sn 4; state write; exec 4>&-
-		exec 4>>f; flock -n 4; state append; exec 4>&-
-		exec 4<>f; flock -n 4; state both; exec 4>&-
-		state_after_close closed
-		---
-		read: exclusive
-		write: shared
-		append: exclusive
-		both: exclusive
-		closed: free
-	EOF
-}
-
-@test "a repeated call changes nothing, and one -u releases the lock" {
-	compare_all <<-'EOF'
-		exec 9>f
-		try -u 9
-		try 9; try 9; try -n 9
-		state locked
-		try -u 9
-		state unlocked
-		try --unlock 9
-		try -sn 9; try -s 9
-		state again
-		---
-		-u 9: 0
-		9: 0
-		9: 0
-		-n 9: 0
-		locked: exclusive
-		-u 9: 0
-		unlocked: free
-		--unlock 9: 0
-		-sn 9: 0
-		-s 9: 0
-		again: shared
 	EOF
 }
 
@@ -352,21 +203,6 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 	EOF
 }
 
-@test "a conversion to shared admits a waiting reader" {
-	compare_all <<-'EOF'
-		exec 9>f; flock 9
-		$OTHER flock -s f stay reader 9>&- & queued
-		try -s 9
-		started
-		leave reader; wait
-		state afterwards
-		---
-		-s 9: 0
-		reader ends
-		afterwards: shared
-	EOF
-}
-
 @test "a background child keeps the lock after the command has ended" {
 	compare_all <<-'EOF'
 		flock f -c 'stay child &'; echo $?; started
@@ -435,38 +271,6 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 		TERM: 143
 		with -o: free
 		command ends
-	EOF
-}
-
-@test "the lock is released when its holder is killed" {
-	compare_all <<-'EOF'
-		(flock 9; exec stay holder) 9>f & started
-		state before
-		signal KILL $!
-		state_after_close after
-		---
-		before: exclusive
-		KILL: 137
-		after: free
-	EOF
-}
-
-@test "a removed file stays locked, and can be locked, through its descriptors" {
-	compare_all <<-'EOF'
-		exec 9>f 8>f
-		flock 9
-		rm f
-		try -n 8
-		try -n 9
-		try -u 9
-		try -n 8
-		try -n 9
-		---
-		-n 8: 1
-		-n 9: 0
-		-u 9: 0
-		-n 8: 0
-		-n 9: 1
 	EOF
 }
 

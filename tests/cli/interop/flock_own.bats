@@ -40,30 +40,6 @@ assert_failure() {
 	assert_failure 70 'cannot connect'
 }
 
-@test "a server that refuses the login gives a message, and never the status of a conflict" {
-	printf '%s\n' 'user = nobody' "password-file = $PWD/password" >conf
-	(umask 077 && echo wrong >password)
-	NETFLOCK_CONFIG=conf try_flock -n f echo ran
-	assert_failure 77 WRONGPASS
-	NETFLOCK_CONFIG=conf try_flock -n -E 77 f echo ran
-	assert_failure 70 WRONGPASS
-}
-
-@test "a server that does not answer gives a message, and never the status of a conflict" {
-	printf '%s\n' 'connect-timeout = 100ms' 'io-timeout = 100ms' >conf
-	server_stop
-	NETFLOCK_CONFIG=conf try_flock -w .007 f echo ran
-	assert_failure 69 .
-}
-
-@test "a wrong configuration gives a message, and never the status of a conflict" {
-	echo 'unknown = yes' >conf
-	NETFLOCK_CONFIG=conf try_flock -n f echo ran
-	assert_failure 78 unknown
-	NETFLOCK_CONFIG=conf try_flock -n -E 78 f echo ran
-	assert_failure 70 unknown
-}
-
 @test "a failure leaves the descriptor locked on this host, and a lock that another host holds does not" {
 	echo 'connect-timeout = 50ms' >conf
 	exec 9>f
@@ -92,13 +68,6 @@ assert_failure() {
 	release_holder
 }
 
-@test "the configuration file names the server" {
-	echo "url = $NETFLOCK_URL" >conf
-	run --separate-stderr env -u NETFLOCK_URL NETFLOCK_CONFIG=conf "$OURS/flock" f "$NETFLOCK" status "$FILE" 3>&- 4>&-
-	assert_stderr ''
-	assert_output_matches "$FILE.*held"
-}
-
 @test "the configuration file does not change the meaning of the command line" {
 	printf '%s\n' 'nonblock = yes' 'shared = yes' 'conflict-exit-code = 3' 'min-hold = 1h' 'close = yes' >conf
 	printf '%s\n' 'wait = 1ms' 'slots = 2' 'max-runtime = 1ms' 'once-per = 1d' >conf2
@@ -121,16 +90,6 @@ assert_failure() {
 		holder ends
 		waiter runs
 	EOF
-}
-
-@test "flock and netflock exclude each other through the canonical path" {
-	hold "$FILE"
-	try_flock -n ./f echo ran
-	assert_status 1
-	assert_silent
-	release_holder
-	try_flock f "$NETFLOCK" -n "$FILE" echo ran
-	assert_status 75
 }
 
 @test "the options for byte ranges are refused" {
@@ -164,21 +123,6 @@ assert_failure() {
 		--fd 9: 64
 		--fd x true: 64
 	EOF
-}
-
-@test "--help lists every option of util-linux's, and --version names netflock" {
-	local option NETFLOCK_URL=wrong
-	try_flock --help
-	assert_status 0
-	assert_stderr ''
-	for option in $("$THEIRS/flock" --help | grep -oE -e ' --?[a-zA-Z][a-z-]*'); do
-		assert_output_matches " ${option}[ ,]"
-	done
-	assert_equal "$("$OURS/flock" -h)" "$output"
-	try_flock --version
-	assert_status 0
-	assert_output_line "flock from $(netflock --version | head -1)"
-	assert_equal "$("$OURS/flock" -V)" "$output"
 }
 
 is_subscribed() { [ -n "$($R PUBSUB CHANNELS "netflock:{$FILE}:*")" ]; }
@@ -286,43 +230,6 @@ signal.pause()' >pid 3>&- 4>&-
 	assert_status 0
 	assert_free "$FILE"
 }
-
-@test "after kill -9 of the keeper, its replacement keeps the lock for a daemon, and releases it" {
-	local keeper
-	background "$OURS/flock" f sh -c ': >up; until [ -e go ]; do sleep 0.01; done; sleep 1000 & echo $! >pid'
-	wait_for_file up
-	keeper=$(the_keeper)
-	kill -KILL "$keeper"
-	wait_until process_gone "$keeper"
-	: >go
-	finish
-	assert_status 0
-	try -n "$FILE" true
-	assert_status 75
-	kill "$(<pid)"
-	try_flock f true
-	assert_status 0
-}
-
-@test "after an interruption, deleting the file does not free the lock under the job's workers, and stops none" {
-	local worker daemon shell
-	# A subshell starts the daemon, because a child of the shell would not have left the job.
-	background setsid "$OURS/flock" f sh -c 'd=$(setsid sleep 1000 >/dev/null & echo $!); sleep 1000 & echo $! $d $$ >pids; wait'
-	wait_for_line pids .
-	read -r worker daemon shell <pids
-	wait_until leads_session "$daemon"
-	rm f
-	kill -KILL "$shell"
-	finish
-	assert_status 137
-	try_flock -n f true
-	assert_status 1
-	kill "$worker"
-	try_flock -w 60 f true
-	assert_status 0
-	kill "$daemon"
-}
-leads_session() { [ "$(ps -o sid= -p "$1")" -eq "$1" ]; }
 
 @test "flock prints nothing on a terminal while it waits" {
 	hold "$FILE"

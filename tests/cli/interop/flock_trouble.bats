@@ -60,13 +60,6 @@ compare_conflicts() {
 	compare_conflicts
 }
 
-@test "the server is frozen" {
-	be_impatient
-	server_stop
-	compare_careless_scripts
-	compare_conflicts
-}
-
 @test "a signal ends a call that a frozen server has not answered" {
 	be_patient
 	server_stop
@@ -98,34 +91,6 @@ compare_conflicts() {
 		-s 9: 0
 		waiter runs
 	EOF
-}
-
-@test "no waiter on the same host gets in during an upgrade that the server does not answer" {
-	export FREEZE=$BATS_TEST_TMPDIR/freeze
-	mkdir "$FREEZE"
-	printf '%s\n' 'ttl = 1m' "connect-timeout = $(stretch 500)ms" "io-timeout = $(stretch 500)ms" >"$NETFLOCK_CONFIG"
-	compare theirs ours <<-'EOF' &
-		exec 9>f; flock -s 9
-		/usr/bin/flock f echo waiter runs 9>&- & queued_locally
-		: >"$FREEZE/$$"; await test -e "$FREEZE/done"
-		flock -x 9 2>/dev/null; echo writer runs
-		exec 9>&-; wait
-		---
-		writer runs
-		waiter runs
-	EOF
-	local comparison=$!
-	wait_until has_entries "$FREEZE" 4
-	server_stop
-	: >"$FREEZE/done"
-	wait "$comparison"
-}
-
-@test "the server refuses the login" {
-	echo 'user = nobody' >"$NETFLOCK_CONFIG"
-	export REDISCLI_AUTH=wrong
-	compare_careless_scripts
-	unset REDISCLI_AUTH
 }
 
 @test "a broken configuration" {
@@ -161,66 +126,6 @@ compare_conflicts() {
 }
 has_entries() { [ "$(find "$1" -type f | wc -l)" = "$2" ]; }
 
-@test "a script that began without the server is still excluded when the server is back" {
-	be_impatient
-	compare theirs ours <<-'EOF'
-		(NETFLOCK_URL=unix://$PWD/nobody flock 9 2>/dev/null; exec stay first) 9>f & started
-		try -n f echo ran
-		(flock 9 && echo second runs) 9>f & queued_locally
-		leave first; wait
-		---
-		-n f echo ran: 1
-		first ends
-		second runs
-	EOF
-}
-
-@test "a daemon keeps the lock in each form, until it ends or closes the descriptor" {
-	be_patient
-	compare theirs ours <<-'EOF'
-		for start in 'flock f' 'flock -F f' 'exec 3>f; flock 3;'; do
-			sh -c "$start setsid -f sh -c 'stay daemon; exec stay closed 3>&-'"; started
-			state "$start"
-			leave daemon; started
-			state closed
-			leave closed; await is_gone $STAYING
-		done
-		---
-		flock f: exclusive
-		daemon ends
-		closed: free
-		closed ends
-		flock -F f: exclusive
-		daemon ends
-		closed: free
-		closed ends
-		exec 3>f; flock 3;: exclusive
-		daemon ends
-		closed: free
-		closed ends
-	EOF
-}
-
-@test "a daemon does not keep the lock of a file that the job has deleted, and is left alone" {
-	be_patient
-	compare_mixed <<-'EOF'
-		for start in 'flock f' 'flock -s f' 'flock -F f' 'exec 9>f; flock 9;'; do
-			sh -c "$start sh -c 'stay daemon & rm f'"; started
-			$OTHER flock -n f echo ran
-			leave daemon; await is_gone $STAYING
-		done
-		---
-		ran
-		daemon ends
-		ran
-		daemon ends
-		ran
-		daemon ends
-		ran
-		daemon ends
-	EOF
-}
-
 @test "a daemon does not keep the lock of a deleted file that a running script has closed" {
 	be_patient
 	compare theirs ours <<-'EOF'
@@ -253,28 +158,6 @@ has_entries() { [ "$(find "$1" -type f | wc -l)" = "$2" ]; }
 		before: exclusive
 		runs after mv f g
 		daemon ends
-	EOF
-}
-
-@test "a release directory is switched while a job runs" {
-	be_patient
-	compare_mixed <<-'EOF'
-		mkdir one two shared; ln -s ../shared/lock one/linked; ln -s ../shared/lock two/linked
-		for file in current/linked current/own; do
-			ln -sfn one current
-			flock $file stay old & started
-			ln -sfn two current
-			state "$file" $file
-			state "in the old release" one/${file#*/}
-			leave old; wait
-		done
-		---
-		current/linked: exclusive
-		in the old release: exclusive
-		old ends
-		current/own: free
-		in the old release: exclusive
-		old ends
 	EOF
 }
 

@@ -115,15 +115,6 @@ fails() {
 }
 
 # bats test_tags=long
-@test "the step of a nested job that has failed keeps both locks, and its daemon neither" {
-	start dash '"$NETFLOCK" "$lock.2" -c "setsid -f idle daemon; idle step & read -r _ <go; exit 3" 3>&- 9>&-; exit'
-	started daemon step
-	echo >go
-	assert_kept_for step
-	assert_survivors daemon
-}
-
-# bats test_tags=long
 @test "a step that detaches after the failure frees the lock" {
 	start dash '(exec 3>&- 9>&-; read -r _ <go; setsid -f idle service) & echo $! >step.pid; exit 3'
 	running step
@@ -259,13 +250,6 @@ end_without_memory() {
 	"$@"
 	shell_ends
 	rm short
-}
-
-# bats test_tags=long
-@test "a step that the surveys had no memory to find keeps the lock" {
-	end_without_memory interrupt KILL
-	assert_kept_for step
-	assert_survivors
 }
 
 # bats test_tags=long

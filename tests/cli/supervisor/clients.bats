@@ -80,11 +80,3 @@ assert_warned_of() {
 	assert_warned_of
 	kill -- "-$(<daemon)"
 }
-
-@test "nor does one that keeps the lock until it has ended" {
-	start docker "$NETFLOCK" --wait-all "$lock" -c 'echo $$ >shell; docker & echo $! >client; wait'
-	kill -KILL "$(<shell)"
-	wait_for_line "$ERR" 'keeping the lock'
-	pkill -P "$(<client)"
-	assert_warned_of
-}

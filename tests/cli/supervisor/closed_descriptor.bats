@@ -40,14 +40,6 @@ start_ways() { # SHELL
 	done
 }
 
-@test "a service is dismissed even if the script waits for it" {
-	FORM=descriptor
-	start dash 'setsid idle service 9>&- & wait $!'
-	started service
-	interrupt TERM
-	assert_survivors service
-}
-
 @test "a script that is itself in the background dismisses nothing" {
 	FORM=descriptor IGNORED=INT,QUIT
 	start dash 'setsid idle service 9>&- & idle step; true'

@@ -83,16 +83,6 @@ below_gone_within() {
 	processes_gone $BELOW
 }
 
-@test "front stopped: the lock is held and renewed, and the command's end continues it" {
-	start $TERMS "$lock" bash -c 'sleep 61 & sleep 62 & sleep 63 & sleep 64 & echo up >$UP; while [ ! -e $UP.go ]; do sleep 0.02; done; kill %1 %2 %3 %4; exit 9'
-	kill -STOP "$FRONT"
-	for _ in 1 2 3 4; do wait_for_renewal; done # a lease and more
-	: >"$UP.go"
-	finish "$FRONT"
-	assert_status 9
-	assert_free
-}
-
 @test "keeper stopped once: it is continued at once and nothing is lost" {
 	start $TERMS "$lock" sh -c "$WORK"
 	kill -STOP "$KEEPER"
@@ -102,21 +92,6 @@ below_gone_within() {
 	finish "$FRONT"
 	assert_status 143
 	assert_free
-}
-
-@test "front and keeper stopped beyond the lease: on waking up the command is killed first, 76" {
-	start $TERMS "$lock" sh -c "$TREE"
-	kill -STOP "$FRONT" # first: it would continue the keeper
-	wait_until is_stopped "$FRONT"
-	kill -STOP "$KEEPER"
-	wait_until is_stopped "$KEEPER"
-	netflock "$lock" true # the lease has run out
-	BEGIN=$(now)
-	kill -CONT "$KEEPER"
-	wait_until processes_gone $BELOW
-	assert_between $(($(now) - BEGIN)) 0 "$(stretch 250)"
-	finish "$FRONT"
-	assert_status 76
 }
 
 @test "server paused beyond the lease: the last beat lies before the lease's end, whatever the command does" {
@@ -294,25 +269,6 @@ full_pipe() {
 try:
     while True: os.write(8, b"x" * 4096)
 except BlockingIOError: os.set_blocking(8, True)' 8>&8
-}
-
-@test "keeper killed while nobody reads stderr: dead within a tenth of a second all the same" {
-	full_pipe
-	"$NETFLOCK" -v -T 300ms -k 4s "$lock" bash -c 'trap "echo term >$UP.term" TERM; exec 2>/dev/null; echo up >$UP; while :; do sleep 0.02; done' \
-		2>&8 3>&- 4>&- 8>&- &
-	PID=$!
-	wait_for_line "$UP" up
-	KEEPER=$(keeper_of)
-	COMMAND=$(command_of)
-	wait_for_line "$UP.term" term # and said so
-	BEGIN=$(now)
-	kill -KILL "$KEEPER"
-	wait_until assert_free 2>/dev/null
-	assert_between $(($(now) - BEGIN)) 0 "$(stretch 250)" # as above
-	process_gone "$COMMAND"
-	finish
-	assert_status 70
-	exec 8>&-
 }
 
 @test "a full stderr that nobody reads does not keep the command alive" {

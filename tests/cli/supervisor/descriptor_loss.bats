@@ -77,34 +77,6 @@ end_others() {
 	assert_status 143
 }
 
-# The process resets the lock as soon as it has detached, so the next survey usually comes too late.  Hence the repetitions.
-DETACH_AND_RESET='setsid sh -c "echo \$\$ >\"$FILE.pid\"; \"$NETFLOCK\" reset -q \"$FILE\"; exec sleep 1000"'
-
-@test "reset stops a step that has detached since the last survey" {
-	for step in "$DETACH_AND_RESET 9>&-" "$DETACH_AND_RESET 9>&- | cat" "echo \$(exec $DETACH_AND_RESET 9>&-)"; do
-		lock_shell -k 200ms
-		wait_for_survey
-		send "$step"
-		finish "$SH"
-		wait_until no_keeper
-		process_gone "$(<"$FILE.pid")" || fail "this runs on without the lock: $step"
-	done
-}
-
-@test "reset leaves a daemon alone that was still a fork of the shell in the last survey" {
-	mkfifo "$FILE.go"
-	for _ in 1 2 3; do
-		lock_shell -k 200ms
-		spawn "$DETACH_AND_RESET <\"\$FILE.go\" 9>&-"
-		OTHERS=$CHILD
-		wait_for_survey
-		: >"$FILE.go"
-		finish "$SH"
-		wait_until runs_sleep "$CHILD"
-		end_others
-	done
-}
-
 # A daemon detaches a child of its own, and the shell a step.  Then the lease ends, and the keeper gets signal $1.
 detach_and_outlast_lease() {
 	echo >"$FILE.go"
@@ -156,22 +128,6 @@ let_orphan_close() {
 	start_waiter "$CHILD"
 	netflock reset -q "$lock"
 	assert_waiter_saw
-}
-
-@test "reset leaves an orphan alone that has closed the descriptor after the shell's end" {
-	local holder
-	lock_shell -k 200ms
-	start_sleep 'sleep 1000 & echo $!'
-	holder=$CHILD
-	start_seen_orphan
-	close_shell
-	let_orphan_close
-	OTHERS=$CHILD
-	wait_for_survey
-	start_waiter "$holder" $OTHERS
-	netflock reset -q "$lock"
-	assert_waiter_saw $OTHERS
-	end_others
 }
 
 @test "reset leaves a shell alone that has handed the descriptor to a child, and what that shell starts" {

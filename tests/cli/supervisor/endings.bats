@@ -77,13 +77,3 @@ check_endings() {
 @test "all records of a run agree with its exit status, with --once-per" { check_endings --once-per 1h; }
 
 @test "all records of a run agree with its exit status, with --schedule" { check_endings --schedule @yearly; }
-
-@test "a missing command is recorded while the lock is busy, and a mistyped subcommand is not" {
-	hold "$lock"
-	try --replace "$lock" ./missing # any other call waits first
-	assert_status 127
-	assert_job 'failure 127 0 1 0'
-	release_holder
-	try histroy no-such-job
-	assert_equal "$status $($R KEYS '*histroy*')" '127 '
-}

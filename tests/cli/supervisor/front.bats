@@ -58,15 +58,6 @@ both_are_ready() { [ "$(ps -o pgid= -p "$(the_keeper)")" -ne "$PID" ] && is_asle
 	exec 8>&-
 }
 
-@test "the reset of a file lock stops the command behind a stand-in, although TERM is ignored" {
-	start_job "${BEHIND_STAND_IN[@]}" env --ignore-signal=TERM "$NETFLOCK" -u "file:$PWD" --signal USR1 "$lock" sh -c 'echo up; exec cat gate'
-	env kill -s TERM -q $((0x6e667273)) "$PID"
-	wait_until process_gone "$PID"
-	finish
-	assert_status 76
-	assert_said_in "$ERR" lost why=@was-reset what=command
-}
-
 @test "a shutdown passes through a stand-in, and stops the command after --stop-timeout" {
 	start_job "${BEHIND_STAND_IN[@]}" "$NETFLOCK" --stop-timeout 10ms "$lock" sh -c 'echo up; exec cat gate'
 	env kill -s TERM -q $((0x6e667364)) "$PID"

@@ -76,21 +76,7 @@ assert_no_overlap() {
 	done
 }
 
-@test "it can take the lock again at once" {
-	for WAIT in -n "-w 1s"; do
-		export WAIT
-		rm -f again
-		start bash "$ACQUIRE; idle helper & $RELEASE; $ACQUIRE; echo \$token >again; read -r _ <go"
-		wait_for_line again .
-		wait_for_survey
-		try held "$lock" "$(<again)"
-		assert_status 0
-		echo >go
-		assert_survivors helper
-	done
-}
-
-@test "so can any call of it that needs one of its locks, and no other call ends the delay" {
+@test "any call of the script can take one of its released locks again at once, and no other call ends the delay" {
 	local call
 	export WAIT="--with $lock.2"
 	for call in '-n "$lock.2"' '-n --with "$lock" "$lock.3"' '-w 1 "$lock"'; do

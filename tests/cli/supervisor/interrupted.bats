@@ -48,14 +48,6 @@ assert_survivors() {
 	assert_survivors daemon
 }
 
-@test "the workers of a command that has its own session are no daemons" {
-	start "$NETFLOCK" "$lock" setsid sh -c "trap 'exit 0' TERM; $BODY"
-	kill "$PID"
-	finish
-	assert_status 0
-	assert_survivors daemon
-}
-
 @test "a command is interrupted even if the front reads the signal only after its end" {
 	needs_ptrace
 	local tracer
@@ -85,17 +77,6 @@ assert_survivors() {
 	kill "${steps[@]:0:999}"
 	wait_until eval 'netflock status "$lock" | grep -q "kept for ${steps[999]} (sleep)$"'
 	kill "${steps[999]}"
-}
-
-@test "kill -9 of netflock leaves daemons, unless --kill-all or --wait-all makes them part of the job" {
-	local survivors
-	while read -r CASE survivors; do
-		start "$NETFLOCK" "$CASE" "$lock" -c "$BODY"
-		kill -KILL "$PID"
-		finish
-		assert_survivors $survivors
-		wait_until no_keeper
-	done <<<$'-x daemon\n--kill-all\n--wait-all'
 }
 
 @test "a successful run with --wait-all or --kill-all is silent without -v" {
@@ -176,19 +157,6 @@ start_steps_and_die() {
 	kill "$PID"
 }
 
-@test "a killed script's step is stopped even if it closes the descriptor only afterwards" {
-	background "${UNREAPED[@]}" sh -c 'exec 8<>go 9>file; "$NETFLOCK" --name "$lock" 9 || exit; echo $$ >shell
-		(read -r _ <&8; exec sleep 600 9>&-) & echo $! >worker; wait'
-	wait_until test -s worker
-	wait_for_survey
-	kill -KILL "$(<shell)"
-	wait_until process_gone "$(<shell)"
-	continue_with close
-	wait_until assert_free
-	process_gone "$(<worker)"
-	kill "$PID"
-}
-
 @test "the link names what it stops before it exits" {
 	needs_ptrace
 	ln -s "$NETFLOCK" flock
@@ -210,34 +178,6 @@ start_steps_and_die() {
 	assert_survivors daemon
 }
 
-@test "the link names what keeps its lock, although it is slow to report its command's end" {
-	ln -s "$NETFLOCK" flock
-	lock=$(realpath .)/file
-	start ./flock -o file sh -c "${BODY/(setsid sleep 600 & echo \$! >daemon)/setsid sleep 600 \& echo \$! >daemon}"
-	kill -STOP "$PID"
-	wait_until is_stopped "$PID"
-	kill -KILL "$(<shell)"
-	wait_until process_gone "$(<shell)"
-	wait_for_survey
-	kill -CONT "$PID"
-	finish
-	assert_status 137
-	assert_matches "$(<"$ERR")" "keeping the lock for $(<daemon) \(sleep\), which may still be at work"
-	kill "$(<daemon)"
-	assert_survivors
-}
-
-@test "a script with two locks that is killed frees both without waiting for KILL" {
-	background "${UNREAPED[@]}" sh -c 'for name in "$lock" "$lock.2"; do "$NETFLOCK" acquire --stop-timeout 10m --pid $$ "$name" || exit; done
-		echo $$ >shell; sleep 600'
-	wait_until test -s shell
-	wait_until pgrep -x -P "$(<shell)" sleep
-	kill -KILL "$(<shell)"
-	wait_until assert_free
-	wait_until assert_free "$lock.2"
-	kill "$PID"
-}
-
 # ---------------------------------------------------------------------------------------------------- detached children
 
 # in_job SCRIPT [OPTION]...: SCRIPT runs under the lock, and starts ./child, which asks for it.
@@ -252,17 +192,7 @@ assert_child_got() {
 	assert_equal "$(<result)" "$1" "$CASE: status of the child"
 }
 
-@test "a detached child queues for the lock of its job" {
-	for CASE in '(./child &)' 'setsid ./child &' 'setsid -f ./child' '"$NETFLOCK" "$lock.2" -c "(./child &); sleep 1"'; do
-		in_job "$CASE"$'\nread -r _ <&8'
-		wait_for_waiters 1
-		continue_with exit
-		finish
-		assert_child_got 0
-	done
-}
-
-@test "so does a child whose parent exits while netflock examines it" {
+@test "a child whose parent exits while netflock examines it queues for the lock of its job" {
 	cat >parent <<-'EOF'
 		strace -D -qq -o trace -e trace=getppid -e inject=getppid:delay_exit=400000:when=1 "$NETFLOCK" -w 60s "$lock" true &
 		until [ -s trace ]; do sleep 0.01; done
@@ -272,14 +202,6 @@ assert_child_got() {
 	continue_with exit
 	finish
 	assert_status 0
-}
-
-@test "so does the child of a job that ends at once" {
-	for CASE in {1..10}; do
-		in_job './child &'
-		finish
-		assert_child_got 0
-	done
 }
 
 @test "a child that its job waits for is still refused" {

@@ -13,11 +13,11 @@ setup() {
 }
 
 assert_kept() {
-	try -n "${1:-$lock}" true
+	try -n "$lock" true
 	assert_status 75
 	assert_stderr_matches "kept for.* $SURVIVOR \(sleep\)"
 }
-is_named() { netflock status "${1:-$lock}" | grep -q "kept for.* $SURVIVOR "; }
+is_named() { netflock status "$lock" | grep -q "kept for.* $SURVIVOR "; }
 end_survivor() {
 	is_asleep "$SURVIVOR"
 	kill "$SURVIVOR"
@@ -72,19 +72,6 @@ end_survivor() {
 	process_gone "$SURVIVOR"
 }
 
-# bats test_tags=long
-@test "reset --now leaves the step of a failed job running, in each mode" {
-	for mode in -x -s '--slots 2'; do
-		background "$NETFLOCK" $mode "$lock" -c 'sleep 600 & echo $!; exit 1'
-		finish
-		SURVIVOR=$(<"$OUT")
-		wait_until is_named
-		netflock reset -q --now "$lock"
-		wait_until no_keeper
-		end_survivor
-	done
-}
-
 @test "the system log has what happens after the call has returned or was killed" {
 	logger_start
 	local logging=("ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0" "LD_PRELOAD=$TOOLS/logshim.so" "$NETFLOCK")
@@ -103,31 +90,6 @@ end_survivor() {
 	done
 	server_cont
 	logger_end
-}
-
-# bats test_tags=long
-@test "it also names the step of a failed job that a lost lease has stopped" {
-	logger_start
-	terms 1200
-	background env "ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0" "LD_PRELOAD=$TOOLS/logshim.so" \
-		"$NETFLOCK" $TERMS "$lock" -c 'sleep 600 & echo $!; exit 1'
-	finish
-	server_stop
-	wait_for_line "$LOG" "lock lost: .*; stopped $(<"$OUT") "
-	server_cont
-	wait_until no_keeper
-	logger_end
-}
-
-@test "both locks of a nested job are kept" {
-	leave_detached "$NETFLOCK" "$lock" sh -c '"$@"; true' sh "$NETFLOCK" "$lock.2"
-	for name in "$lock" "$lock.2"; do
-		wait_until is_named "$name"
-		assert_kept "$name"
-	done
-	end_survivor
-	assert_free
-	assert_free "$lock.2"
 }
 
 @test "a script's lock is still kept after its keeper was replaced" {

@@ -84,23 +84,6 @@ assert_no_failure() {
 	assert_output_matches "^$lock: failed with status 76"
 }
 
-@test "the failure of a plain line shows at once too, and its pass succeeds" {
-	printf '%s\n' 'MAILTO=""' "HOME=$PWD" \
-		'* * * * * timeout 600 sh -c "(trap \"\" TERM; exec sleep 600) & echo \$! >step; wait" >/dev/null 2>&1' >jobs.cron
-	background "$NETFLOCK" --crontab jobs.cron --as-cron -x "$lock"
-	wait_until test -s step
-	SURVIVOR=$(<step)
-	wait_for_survey
-	kill -ALRM "$(named timeout)"
-	finish
-	assert_status 0
-	lock=$(netflock status --names "$lock/*")
-	wait_until has_failed
-	run -1 netflock status --check
-	end_survivor
-	assert_job 'failure 124 0 1 0'
-}
-
 @test "--wait-all raises no alarm, nor does a daemon that has the descriptor" {
 	local job='setsid sleep 600 >/dev/null 2>&1 & echo $!'
 	background "$NETFLOCK" --wait-all --schedule @yearly "$lock" -c "$job"

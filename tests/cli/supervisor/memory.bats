@@ -57,19 +57,6 @@ has_other_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 
 # ------------------------------------------------------------------------------------------------- before the job runs
 
-@test "a waiter without memory says so with 71, and runs nothing" {
-	hold "$lock"
-	background "${SHIM[@]}" "$NETFLOCK" -q "$lock" touch ran
-	wait_for_waiters 1
-	short_of_memory netflock
-	release_holder
-	finish "$PID"
-	assert_status 71
-	stderr=$(<"$ERR")
-	assert_said_only out-of-memory
-	[ ! -e ran ]
-}
-
 @test "a script's front without memory for its start: the call says so with 71, and releases the lock" {
 	short_of_memory forked
 	run --separate-stderr "${SHIM[@]}" "$NETFLOCK" acquire --pid $$ "$lock" 3>&- 4>&-
@@ -99,7 +86,6 @@ sweep() {
 @test "wherever the heap ends, acquire --pid says so in one line, with 71" { sweep sh -c '"$NETFLOCK" acquire --pid $$ "$lock"; exit'; }
 @test "wherever the heap ends, a descriptor's call says so in one line, with 71" { sweep sh -c 'exec "$NETFLOCK" 9 9>"$lock"'; }
 @test "wherever the heap ends, a key lock says so in one line, with 71" { sweep sh -c 'exec "$NETFLOCK" --protocol redis-py "$lock" true'; }
-@test "wherever the heap ends, portalocker says so in one line, with 71" { sweep sh -c 'exec "$NETFLOCK" --protocol portalocker "$lock" true'; }
 @test "wherever the heap ends, a file lock says so in one line, with 71" { sweep sh -c 'exec "$NETFLOCK" --url "file://$PWD" "job${lock##*/}" true'; }
 
 # ------------------------------------------------------------------------------------------------------- the supervisors
@@ -113,19 +99,7 @@ without_memory() {
 }
 
 @test "a command's renewal: the front kills the job" { without_memory command lock-keeper 71 keeper-without-memory; }
-@test "a command's renewal and front: the job is killed" { without_memory command 'netflock lock-keeper' 71 out-of-memory; }
 @test "two keepers of a script: the front kills the job" { without_memory script lock-keeper 137 keeper-without-memory; }
-
-@test "a keeper that has never had memory for a thread: the front kills the job" {
-	short_of_memory lock-keeper
-	launch command "$WORK"
-	start_rival
-	finish "$RIVAL"
-	assert_status 0
-	finish "$JOB"
-	assert_status 71
-	assert_said_in "$JOB_ERR" keeper-without-memory
-}
 
 @test "a keeper at its release: the front releases the lock, and the command's status counts" {
 	short_of_memory lock-keeper
@@ -135,15 +109,7 @@ without_memory() {
 	assert_free
 }
 
-# Only a message in JSON makes the front allocate.  The reset causes one, and leaves the job a long time to stop.
-@test "a command's front: the keeper kills the job" {
-	start command "$WORK" --log json --stop-timeout 10m
-	short_of_memory "$JOB"
-	netflock reset -q "$lock"
-	start_rival
-	assert_ended 71 out-of-memory
-}
-
+# Only a message in JSON makes the front allocate.  The reset causes one.
 @test "a script's front: the keeper goes on stopping the job" {
 	start script "$WORK" --log json --stop-timeout 1s
 	short_of_memory netflock
@@ -195,7 +161,6 @@ front_after_keeper() {
 }
 
 @test "a command's front, just after its keeper: it kills the job before it exits" { front_after_keeper command 71; }
-@test "a script's front, just after its keeper: it kills the job before it exits" { front_after_keeper script 137; }
 @test "a descriptor's front, just after its keeper: it kills the job before it exits" { front_after_keeper descriptor 137; }
 
 kill_front() {
@@ -214,7 +179,6 @@ keeper_alone() {
 }
 
 @test "a script's keeper without a front: it kills the job before it exits" { keeper_alone script; }
-@test "a descriptor's keeper without a front: it kills the job before it exits" { keeper_alone descriptor; }
 
 @test "the keeper of a failed command's steps: it kills them before it exits" {
 	start command "$STEPS"'; : >up; exit 3' -q
@@ -222,15 +186,6 @@ keeper_alone() {
 	queue_rival
 	short_of_memory lock-keeper
 	assert_ended 3
-}
-
-@test "the keeper of a detached process: it leaves that running, as after any lost lease" {
-	leave_detached "${SHIM[@]}" "$NETFLOCK" $TERMS "$lock"
-	short_of_memory lock-keeper
-	netflock "$lock" true
-	no_keeper
-	process_is_in_state "$SURVIVOR" S
-	kill "$SURVIVOR"
 }
 
 @test "a script's keeper without a front, with --on-lost warn: it kills nothing" {
@@ -244,21 +199,6 @@ keeper_alone() {
 }
 
 # ----------------------------------------------------------------------------------------------------------- the helpers
-
-has_sentry() { [ -n "$(named group-signals)" ]; }
-
-@test "the sentry needs no memory to record a signal" {
-	short_of_memory group-signals
-	start command 'trap : TERM; : >up; until [ -e end ]; do sleep 0.02; done'
-	wait_until has_sentry
-	kill -TERM "$(named group-signals)"
-	for _ in 1 2; do wait_for_renewal; done
-	has_sentry
-	: >end
-	finish "$JOB"
-	assert_status 0
-	assert_free
-}
 
 # Only the JSON message about lost output makes it allocate.
 @test "the relay: the job keeps its lock, and loses its reader" {

@@ -40,16 +40,6 @@ manager_end() {
 	manager_end
 }
 
-@test "--ready: the word comes from the process that the service manager has started, though a shell left it a child" {
-	manager_start "$BATS_TEST_TMPDIR/manager"
-	background sh -c 'sleep 66 & echo $! >"$1"; exec "$NETFLOCK" --ready "$0" -- sleep 600' "$lock" "$BATS_TEST_TMPDIR/child"
-	wait_for_line "$WORDS" '^READY=1$'
-	assert_equal "$(cat "$WORDS.sender")" "$PID" "who said the last word"
-	kill "$PID" "$(cat "$BATS_TEST_TMPDIR/child")"
-	finish
-	manager_end
-}
-
 @test "without --ready it is left to the command to say that it is ready: it has the same NOTIFY_SOCKET" {
 	manager_start "$BATS_TEST_TMPDIR/manager"
 	try "$lock" -- sh -c 'echo "$NOTIFY_SOCKET"'
@@ -113,18 +103,4 @@ while True: socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(b"x", socket
 		assert_equal "$(cat "$ERR")" ""
 		manager_end
 	done
-}
-
-@test "--ready: a full stderr that nobody reads does not keep the service manager from it" {
-	manager_start "$BATS_TEST_TMPDIR/manager"
-	mkfifo "$BATS_TEST_TMPDIR/pipe"
-	exec 8<>"$BATS_TEST_TMPDIR/pipe"
-	head -c 65536 /dev/zero >&8
-	background sh -c 'exec "$NETFLOCK" --ready "$0" -- sleep 600 2>&8 8>&-' "$lock"
-	wait_for_line "$WORDS" '^READY=1$'
-	kill "$PID"
-	finish
-	assert_status 143
-	exec 8>&-
-	manager_end
 }

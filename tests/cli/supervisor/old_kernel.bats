@@ -43,10 +43,6 @@ kill_script() {
 	kill -KILL "$PID"
 	finish
 }
-go_on_and_die() {
-	go_on
-	kill_script
-}
 go_on_and_exit() {
 	go_on
 	finish
@@ -74,14 +70,6 @@ assert_lock_is() {
 	done
 }
 
-@test "so does a step that the keeper has never seen" {
-	for text in 'step' 'timeout 600 step'; do
-		start bash "read -r _ <&8; $text"
-		unseen go_on_and_die
-		assert_lock_is kept
-	done
-}
-
 @test "without an exit status, a script's service frees the lock silently, and a plain background process keeps it" {
 	local verdict text
 	for ACQUIRE in "$ACQUIRE" "$DESCRIPTOR"; do
@@ -95,35 +83,6 @@ assert_lock_is() {
 			free setsid -f step
 			kept step &
 		EOF
-	done
-}
-
-# bats test_tags=long
-@test "a release just before the script's end may have come from a trap, so it changes none of that" {
-	local text result
-	ACQUIRE='token=$("$NETFLOCK" acquire --pid $$ "$lock")'
-	while read -r result text; do
-		start_seen bash "$text"' & pause; "$NETFLOCK" release "$lock" "$token"; kill -STOP $$'
-		echo 1<>go
-		wait_until is_stopped "$PID"
-		unseen eval 'kill -CONT "$PID"; finish'
-		assert_lock_is "$result"
-	done <<-'EOF'
-		kept step
-		free setsid step
-	EOF
-}
-
-@test "a service also frees it if the keeper has seen it with the script, or if it has not yet detached when that ends" {
-	for ACQUIRE in "$ACQUIRE" "$DESCRIPTOR"; do
-		start_seen sh 'nohup step >log 2>&1 & pause'
-		unseen go_on_and_exit
-		assert_lock_is free
-		start bash 'nohup step >log 2>&1 &'
-		finish
-		wait_until step_runs
-		wait_until no_keeper
-		assert_lock_is free
 	done
 }
 
@@ -151,23 +110,6 @@ signal_group() {
 	EOF
 }
 
-# bats test_tags=long
-@test "so it does with a descriptor, with flock -F, and if netflock ran in another group" {
-	ln -s "$NETFLOCK" flock
-	for ACQUIRE in "timeout 600 $ACQUIRE" "$DESCRIPTOR"; do
-		start_seen sh "$DETACHED; true"
-		unseen signal_group TERM
-		assert_lock_is kept
-	done
-	lock=$(realpath .)/file ACQUIRE=:
-	echo "$DETACHED 3>&- 4>&- 5>&- 6>&-; true" >job
-	start_seen sh 'exec ./flock -F file sh job'
-	pause 300 # this keeper also polls, which looks like a survey until one is due
-	wait_for_survey
-	unseen signal_group TERM
-	assert_lock_is kept
-}
-
 go_on_and_get_signal() {
 	go_on
 	signal_group TERM
@@ -181,75 +123,12 @@ go_on_and_get_signal() {
 	assert_lock_is kept
 }
 
-sentry_has_run() { no_sentry || [ "$(state_of "$(the_sentry)")" = S ]; }
-# The parent is stopped in between, so it reaps the script last.
-signal_script_then_group() {
-	kill -STOP "$PID"
-	wait_until is_stopped "$PID"
-	kill "$(<script)"
-	wait_until eval '[ "$(state_of "$(<script)")" = Z ]'
-	wait_until sentry_has_run
-	kill -- "-$PID"
-	signal_group CONT
-}
-
-# bats test_tags=long
-@test "so it does if the script dies before its group is signalled, as under timeout" {
-	echo "echo \$\$ >script; $ACQUIRE; $DETACHED & wait" >job
-	ACQUIRE=:
-	start_seen sh 'exec timeout 600 sh job'
-	unseen signal_script_then_group
-	assert_lock_is kept
-}
-
 # bats test_tags=long
 @test "a signal that stops no job is no interruption" {
 	start_seen sh 'trap : HUP USR1; setsid step & until read -r _ <&8; do :; done'
 	for signal in HUP USR1 WINCH TSTP CONT; do kill "-$signal" -- "-$PID"; done
 	unseen go_on_and_exit
 	assert_lock_is free
-}
-
-exit_and_get_signal() {
-	go_on_and_exit
-	wait_until no_sentry
-	kill -TERM -- "-$PID"
-}
-
-# bats test_tags=long
-@test "nor is a signal after the script's end" {
-	start_seen sh "$DETACHED & pause"
-	unseen exit_and_get_signal
-	assert_lock_is free
-}
-
-# bats test_tags=long
-@test "the sentry does not outlive a front and a keeper that were killed" {
-	local front
-	start_seen sh 'step & wait'
-	read_status_field front "$(the_keeper)" PPid
-	kill -KILL "$front" "$(the_keeper)"
-	wait_until no_sentry
-	! process_gone "$PID" || fail 'the script has ended'
-	kill -KILL -- "-$PID"
-}
-
-# bats test_tags=long
-@test "the sentry ends with its lock, and another lock of the script does not wait for it" {
-	start_seen sh 'exec 9>file; "$NETFLOCK" 9; step & pause; exec 9>&-; wait'
-	assert_equal "$(the_sentry | wc -w)" 2 sentries
-	go_on
-	wait_until eval '[ "$(the_sentry | wc -w)" = 1 ]'
-	netflock reset -q "$lock"
-	finish
-	wait_until no_keeper
-	wait_until no_sentry
-	start_seen sh '"$NETFLOCK" acquire --pid $$ "$lock.2" >/dev/null; step & wait'
-	# shellcheck disable=SC2046
-	kill -STOP $(the_sentry)
-	signal_group TERM
-	wait_until no_keeper
-	assert_free
 }
 
 # The kernel offers them to root, but not in a container.

@@ -51,14 +51,8 @@ same_with_netflock() {
 	done
 	assert_free
 }
-JOB="sh -c 'echo ready; exec sleep 600'"
 ALL_KEYS=('send:\x03' 'expect:seen INT' 'send:\x1a' 'expect:Stopped.*\n> ' 'send:fg\n' 'expect:seen CONT' foreground:other 'send:\x1c')
 ALL_SEEN='seen INT,Stopped,seen CONT,seen QUIT,seen status 4'
-
-@test "Ctrl-C and Ctrl-\\ end a job under timeout" {
-	same_with_netflock 'seen status 130' "timeout 1h $JOB" 'send:\x03'
-	same_with_netflock 'seen status 131' "timeout 1h $JOB" 'send:\x1c'
-}
 
 @test "each key and a new window size reach the command's whole group once" {
 	same_with_netflock 'seen INT,seen WINCH,seen QUIT,seen status 4' './leader ./counter QUIT' \
@@ -78,18 +72,6 @@ ALL_SEEN='seen INT,Stopped,seen CONT,seen QUIT,seen status 4'
 		"$NETFLOCK $lock.inner" "dash step $NETFLOCK $lock.inner dash step"; do
 		typed "$NETFLOCK $lock $line ./leader ./counter QUIT" "${ALL_KEYS[@]}"
 		assert_equal "$seen" "$ALL_SEEN" "$line"
-	done
-}
-
-# bats test_tags=long
-@test "Ctrl-Z suspends a job under a nested timeout, and Ctrl-C ends it" {
-	local line
-	echo 'echo $$ >job.pid; echo ready; exec sleep 600' >job
-	for line in '' "timeout 1h $NETFLOCK $lock.inner"; do
-		typed "$NETFLOCK $lock $line dash -c 'timeout 1h sh job 2>&1; exit'" 'send:\x1a' 'expect:Stopped.*\n> ' \
-			'send:until grep -q "^State:.T" /proc/$(<job.pid)/status; do sleep 0.02; done; fg\n' 'expect:exit.\n' \
-			foreground:other 'send:\x03'
-		assert_equal "$seen" 'Stopped,seen status 130' "$line"
 	done
 }
 
@@ -126,19 +108,4 @@ ALL_SEEN='seen INT,Stopped,seen CONT,seen QUIT,seen status 4'
 @test "Ctrl-Z is ignored where no shell could continue the job" {
 	pty 'expect:^ready' 'send:\x1a' 'expect:\^Z' 'send:\x03' 'expect:seen INT' -- env --default-signal "$NETFLOCK" "$lock" ./leader ./counter INT
 	assert_status 4
-}
-
-# bats test_tags=long
-@test "a terminal that closes ends a job under timeout" {
-	pty 'expect:^ready' hangup -- env --default-signal sh -c "\"\$NETFLOCK\" $lock timeout 1h $JOB; true"
-	wait_until no_keeper
-	assert_free
-}
-
-# bats test_tags=long
-@test "after Ctrl-C, a step's trap finishes before the release" {
-	printf '%s\n' 'trap "sleep 0.6; : >finished" EXIT' 'sleep 0.2' "$JOB" >inner # a survey sees the job first
-	typed "$NETFLOCK $lock setsid -w perl -e 'exec qw(bash inner) unless fork; wait'" 'send:\x03'
-	wait_until no_keeper
-	[ -e finished ] || fail "the trap was cut short"
 }

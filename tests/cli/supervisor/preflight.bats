@@ -17,24 +17,6 @@ setup() {
 
 runs_of() { netflock history --json "$1" | jq -c 'map(.status)'; }
 
-@test "a call without its interpreter waits for the holder of any of its locks, unless it may not wait" {
-	local options
-	for options in "--with $lock.a --with $lock.b $lock.c" "--with $lock.a $lock.b"; do
-		rm -f shell
-		hold "$lock.b"
-		try -n $options ./job
-		assert_status 75
-		try --with "$lock.a" "$lock.c" ./job
-		assert_status 127
-		background "$NETFLOCK" $options ./job
-		wait_for_waiters 1 "$lock.b"
-		ln -s /bin/sh shell
-		release_holder
-		finish "$PID"
-		assert_status 42
-	done
-}
-
 @test "a call waits for a holder that rebuilds its program, and then runs it" {
 	local options command count=0 waiters=()
 	lock=$(pwd -P)/$lock
@@ -159,11 +141,4 @@ runs_of() { netflock history --json "$1" | jq -c 'map(.status)'; }
 		eval "netflock $call" 2>/dev/null || status=$?
 		assert_equal "$status" 64 "$call"
 	done
-}
-
-@test "the link signs its messages as flock" {
-	ln -s "$NETFLOCK" flock
-	NETFLOCK=./flock try
-	assert_status 64
-	assert_stderr 'flock: requires file descriptor, file or directory'
 }

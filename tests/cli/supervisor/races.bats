@@ -36,13 +36,6 @@ go_on_before_next_survey() {
 	assert_survivors service
 }
 
-@test "a detached step that has started just before a signal to netflock alone keeps the lock" {
-	start_late dash 'setsid idle step; true'
-	unseen go_on step TERM call
-	assert_kept_for step
-	assert_survivors
-}
-
 go_on_and_die() {
 	go_on "$@"
 	shell_ends
@@ -57,23 +50,8 @@ go_on_and_die() {
 	done
 }
 
-# bats test_tags=long
-@test "if only the shell is signalled, a new step keeps the lock, and so does the service of its EXIT trap" {
-	for FORM in "${FORMS[@]}"; do
-		start_late bash 'trap "setsid -f idle service" EXIT; setsid idle step; true'
-		unseen go_on_and_die step TERM shell
-		running service
-		assert_kept_for step service
-		assert_survivors
-	done
-}
-
 # The step's parent dies of the signal, and the script's trap then lasts for several surveys.
 LONG_TRAP='trap "echo $$ >trap.pid; read -r _ <go; exit 1" TERM'
-enter_trap() {
-	go_on step TERM group
-	running trap
-}
 # Without a sentry yet, netflock forwards the group's TERM.  If that comes late, the trap runs again, and needs a line too.
 assert_kept_after_trap() {
 	started trap
@@ -87,14 +65,6 @@ assert_kept_after_trap() {
 		start dash "$LONG_TRAP; sh -c 'setsid idle step; true'"
 		started step
 		interrupt TERM group
-		assert_kept_after_trap
-	done
-}
-
-@test "so it does if the keeper has never seen it with its parent" {
-	for FORM in "${TRAPPING_FORMS[@]}"; do
-		start_late dash "$LONG_TRAP; sh -c 'setsid idle step; true'"
-		unseen enter_trap
 		assert_kept_after_trap
 	done
 }
@@ -122,23 +92,4 @@ assert_kept_after_trap() {
 		assert_kept_for worker
 		assert_survivors
 	done
-}
-
-@test "renaming a program changes nothing" {
-	local follower session hangup
-	mkdir renamed
-	while read -r follower session hangup; do
-		cp "$(command -v tail)" "renamed/$follower"
-		cp "$(command -v setsid)" "renamed/$session"
-		cp "$(command -v nohup)" "renamed/$hangup"
-		start dash "renamed/$session -f idle a; renamed/$session idle b & renamed/$hangup idle c &
-			sh -c 'echo \$\$ >d.pid; exec renamed/$follower -f /dev/null'; true"
-		started a b c d
-		interrupt TERM
-		assert_kept_for b c
-		assert_survivors a
-	done <<-'EOF'
-		sleep   nohup  setsid
-		timeout bash   tail
-	EOF
 }

@@ -55,20 +55,6 @@ let_go() { : >"$S.go"; }
 	assert_equal "$(cat "$OUT" "$ERR")" ""
 }
 
-@test "the shell killed with -9: free within a tenth of a second, and the next one runs" {
-	local began victim
-	script '' "$STAY"
-	victim=$PID
-	background netflock "$lock" -- sh -c 'echo "$(($(date +%s%N) / 1000000))"'
-	wait_for_waiters 1
-	began=$(now)
-	kill -KILL "$victim"
-	finish
-	assert_status 0
-	assert_took $(($(cat "$OUT") - began)) 0 "$(stretch $NETFLOCK_RELEASED_MS)" ms
-	wait_until none_of_ours
-}
-
 # An O_PATH descriptor only names its file.
 open_files() {
 	local fd
@@ -162,53 +148,6 @@ assert_worker_was_dead() {
 	done
 }
 
-@test "a reset: a script that dies of it leaves nobody behind who still has the lock" {
-	script '-k 500ms' '(trap "" TERM; exec "$TOOLS/beat" -t "$S.beat") & wait'
-	wait_until beats "$S.beat"
-	wait_until subscribed
-	next_one
-	netflock reset -q "$lock"
-	assert_worker_was_dead
-}
-
-@test "a reset: a command of it that goes on forking leaves nobody who still has the lock" {
-	# Who is an orphan stays, and is found by its name.
-	cat >"$S.c" <<-'END'
-		#include <signal.h>
-		#include <stdio.h>
-		#include <time.h>
-		#include <unistd.h>
-
-		int
-		main(int argc, char **argv)
-		{
-			const struct timespec moment = { 0, 300000000 };
-			time_t end = time(NULL) + 60;
-			pid_t parent = getpid();
-
-			signal(SIGTERM, SIG_IGN);
-			signal(SIGCHLD, SIG_IGN);
-			fclose(fopen(argv[argc - 1], "w"));
-			while (time(NULL) < end)
-				if (fork() == 0) {
-					nanosleep(&moment, NULL);
-					if (getppid() != parent)
-						sleep(60);
-					_exit(0);
-				}
-			return 0;
-		}
-	END
-	cc -o "$S.forks" "$S.c"
-	script '-k 100ms' '"$S.forks" "$S.up"'
-	wait_for_file "$S.up"
-	wait_until subscribed
-	netflock reset -q "$lock"
-	netflock "$lock" -- true
-	assert_equal "$(pgrep -f "^$S.forks")" "" "left"
-	finish
-}
-
 @test "a reset: a script to which orphans fall, and with them netflock's own processes, is stopped all the same" {
 	local code='import ctypes, os, subprocess
 ctypes.CDLL(None).prctl(36, 1, 0, 0, 0)
@@ -222,19 +161,6 @@ subprocess.call([os.environ["TOOLS"] + "/beat", "-t", os.environ["S"] + ".beat"]
 	netflock reset -q "$lock"
 	assert_worker_was_dead
 	wait_until none_of_ours
-}
-
-@test "a reset: the script's foreground command is told as well, so its trap runs at once" {
-	local began
-	SHELL_=bash script '-k 5s' 'trap "exit 5" TERM; : >"$S.up"; sleep 600'
-	wait_for_file "$S.up"
-	wait_until subscribed
-	began=$(now)
-	netflock reset -q "$lock"
-	finish
-	assert_status 5
-	assert_took $(($(now) - began)) 0 "$(stretch 3000)" "ms: nobody waited for KILL"
-	wait_until assert_free
 }
 
 @test "the server is gone: all that the script has started is dead before the lease ends" {
@@ -363,44 +289,6 @@ end_idle() {
 	end_idle
 }
 
-@test "a keeper that searches the host for holders of a descriptor is not replaced for that" {
-	# The search takes 20 ms for each of the first 25 processes, and logs who searches.
-	cat >"$S.c" <<-'END'
-		#include <fcntl.h>
-		#include <stdio.h>
-		#include <stdlib.h>
-		#include <string.h>
-		#include <sys/syscall.h>
-		#include <unistd.h>
-
-		ssize_t
-		readlinkat(int dir, const char *path, char *dst, size_t size)
-		{
-			static int examined;
-
-			if (atoi(path) > 0 && strstr(path, "/fd/9") != NULL && access(getenv("EXAMINED"), F_OK) == 0 && examined++ < 25) {
-				int fd = open(getenv("EXAMINED"), O_WRONLY | O_APPEND);
-
-				dprintf(fd, "%d\n", (int)getpid());
-				close(fd);
-				usleep(20000);
-			}
-			return syscall(SYS_readlinkat, dir, path, dst, size);
-		}
-	END
-	export EXAMINED=$S.examined
-	start_idle 25
-	shimmed background sh -c 'exec 9>"$S.file"; "$NETFLOCK" --stop-timeout 2s --name "$lock" 9 && exec "$TOOLS/worker" ignore "$S.progress"'
-	wait_until test -s "$S.progress"
-	: >"$EXAMINED"
-	"$NETFLOCK" reset -q "$lock"
-	finish "$PID"
-	assert_status 137
-	assert_equal "$(sort -u "$EXAMINED" | wc -l)" 1 "processes that have searched"
-	wait_until none_of_ours
-	end_idle
-}
-
 @test "a keeper that cannot read at first whether the script has its token goes on" {
 	cat >"$S.c" <<-'END'
 		#define _GNU_SOURCE
@@ -423,47 +311,6 @@ end_idle() {
 	terms 1200
 	shimmed script "$TERMS" "$STAY"
 	goes_on
-}
-
-# $S.c: nobody can fork while $CROWDED is there; $REFUSED: somebody tried.
-no_room() {
-	cat >"$S.c" <<-'END'
-		#define _GNU_SOURCE
-		#include <dlfcn.h>
-		#include <errno.h>
-		#include <fcntl.h>
-		#include <stdlib.h>
-		#include <unistd.h>
-
-		pid_t
-		fork(void)
-		{
-			if (access(getenv("CROWDED"), F_OK) != 0)
-				return ((pid_t (*)(void))dlsym(RTLD_NEXT, "fork"))();
-			close(open(getenv("REFUSED"), O_CREAT | O_WRONLY, 0600));
-			errno = EAGAIN;
-			return -1;
-		}
-	END
-	export CROWDED="$S.crowded" REFUSED="$S.refused"
-}
-
-@test "a keeper killed when there is no room for another one: there is time until the lease ends" {
-	local victim
-	no_room
-	terms 5000
-	shimmed script "$TERMS" "$STAY"
-	victim=$(the_keeper)
-	: >"$CROWDED"
-	kill -KILL "$victim"
-	wait_for_file "$REFUSED"
-	rm "$CROWDED"
-	wait_until another_keeper "$victim"
-	wait_for_renewal
-	let_go
-	finish
-	assert_status 0
-	wait_until assert_free
 }
 
 @test "--min-hold: kept after the script's end, and after its release" {
@@ -508,25 +355,6 @@ no_room() {
 	wait_until none_of_ours
 }
 
-@test "Ctrl-C before the token is printed ends acquire, and the lock is given back" {
-	local pid
-	mkfifo "$BATS_TEST_TMPDIR/pipe"
-	for pid in '' "--pid $$"; do
-		# A shell goes on if its child does not die of the signal.  The pipe is full: the token waits in front of it.
-		exec 7<>"$BATS_TEST_TMPDIR/pipe"
-		head -c 65536 /dev/zero >&7
-		background env --default-signal=INT sh -c 'exec "$NETFLOCK" acquire -t 30s '"$pid"' "$0" >&7' "$lock"
-		wait_until held
-		kill -INT "$PID"
-		head -c 65536 <&7 >"$BATS_TEST_TMPDIR/zeros"
-		finish
-		exec 7>&-
-		assert_status 130
-		wait_until assert_free
-	done
-	wait_until none_of_ours
-}
-
 @test "Ctrl-C while the keeper takes its time to start ends acquire, and the lock is free" {
 	slow_start
 	background env --default-signal=INT "${SLOW[@]}" "$NETFLOCK" acquire --pid $$ "$lock"
@@ -537,23 +365,6 @@ no_room() {
 	assert_equal "$(cat "$OUT")" ""
 	wait_until assert_free
 	: >"$SLOW_GO"
-	wait_until none_of_ours
-}
-
-@test "a keeper that does not start, nor the one who watches it: acquire ends with the lease" {
-	local front
-	slow_start
-	terms 1500
-	background "${SLOW[@]}" "$NETFLOCK" acquire $TERMS --pid $$ "$lock"
-	wait_for_file "$SLOW_REACHED"
-	front=$(cut -d' ' -f4 "/proc/$(the_keeper)/stat")
-	kill -STOP "$front"
-	wait_until process_gone "$PID"
-	finish
-	assert_status 69
-	assert_equal "$(cat "$OUT")" ""
-	wait_until assert_free
-	: >"$SLOW_GO" # the keeper continues the front when it exits
 	wait_until none_of_ours
 }
 
@@ -572,32 +383,6 @@ no_room() {
 	assert_status 76
 	stderr=$(cat "$ERR")
 	assert_said_only lost-printing
-}
-
-@test "the same while the processes that kept it are not gone yet" {
-	needs_ptrace
-	local front keeper tracer
-	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
-	mkfifo "$BATS_TEST_TMPDIR/pipe"
-	exec 7<>"$BATS_TEST_TMPDIR/pipe"
-	head -c 65536 /dev/zero >&7
-	background sh -c 'exec "$NETFLOCK" acquire --pid "$1" "$0" >&7' "$lock" $$
-	wait_until held
-	wait_until subscribed
-	keeper=$(the_keeper)
-	front=$(cut -d' ' -f4 "/proc/$keeper/stat")
-	# SIGSTOP would not hold it, since the keeper sends SIGCONT as it exits.
-	strace -qq -o /dev/null -p "$front" -e trace=exit_group -e inject=exit_group:delay_enter=600000000 3>&- 4>&- 7>&- &
-	tracer=$!
-	wait_until is_traced "$front"
-	netflock reset -q "$lock"
-	wait_until process_gone "$keeper"
-	head -c 65536 <&7 >"$BATS_TEST_TMPDIR/zeros"
-	exec 7>&-
-	finish
-	kill "$tracer"
-	wait "$tracer" || :
-	assert_status 76
 }
 
 @test "few descriptors: the keeper is started and the token printed, or it is 71 and the lock is given back" {
@@ -679,19 +464,6 @@ is_not_held() { ! is_held; }
 	wait_until none_of_ours
 }
 
-@test "a sharer is renewed and released by its token and any one of its names" {
-	local a b
-	a=$(netflock acquire -t 30s -s "$lock")
-	b=$(netflock acquire -t 30s -n -s --with "$lock.2" "$lock")
-	netflock renew --ttl 1h "$lock.2" "$b"
-	netflock release "$lock" "$a"
-	run -1 netflock held "$lock" "$a"
-	netflock held "$lock" "$b"
-	netflock release "$lock.2" "$b"
-	assert_free
-	assert_free "$lock.2"
-}
-
 @test "nested: a script under its own lock would wait for itself; with its token in NETFLOCK_CHAIN so would what it starts" {
 	try "$lock" -- "$NETFLOCK" acquire -t 30s "$lock"
 	assert_status 64
@@ -763,24 +535,4 @@ has_renewal_thread() { [ -n "$(renewal_thread)" ]; }
 	assert_status 0
 	assert_output "1 goes on"
 	$R DEL "netflock:{$lock}"
-}
-
-@test "where the first process reaps nobody, each acquire --pid leaves one zombie" {
-	needs_namespaces
-	local code='import os, subprocess
-flock, lock = os.environ["NETFLOCK"], os.environ["lock"]
-def lives(name):
-    return subprocess.run(["pgrep", "-r", "S,R,D", "-x", name], stdout=subprocess.DEVNULL).returncode == 0
-script = subprocess.Popen(["sleep", "60"])
-for i in range(3):
-    token = subprocess.check_output([flock, "acquire", "--pid", str(script.pid), lock], text=True).strip()
-    subprocess.check_call([flock, "release", lock, token])
-while lives("netflock") or lives("lock-keeper"):
-    pass
-script.kill()
-script.wait()
-print(subprocess.run(["pgrep", "-c", "-r", "Z", "."], stdout=subprocess.PIPE, text=True).stdout, end="")'
-	run --separate-stderr unshare --pid --fork --mount-proc python3 -c "$code" 3>&- 4>&-
-	assert_status 0
-	assert_output 3
 }

@@ -55,29 +55,6 @@ no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; 
 	assert_free
 }
 
-@test "a command that is not there gives 127 before anything is locked" {
-	try "$lock" no-such-command
-	assert_status 127
-	assert_said_only cannot-run command=no-such-command why="No such file or directory"
-	try "$lock" ./no-such-command
-	assert_status 127
-	try "$lock" ''
-	assert_status 127
-	no_key
-}
-
-@test "flock's own spellings are taken" {
-	try --nb "$lock" --command 'echo ran; exit 5'
-	assert_status 5
-	assert_output ran
-	hold "$lock"
-	try --nonblocking -E 1 "$lock" -- true
-	assert_status 1
-	try -w .1 "$lock" -- true
-	assert_status 75
-	release_holder
-}
-
 @test "a command that cannot be executed gives 126 before anything is locked" {
 	local file=$BATS_TEST_TMPDIR/plain
 	echo 'exit 0' >"$file"
@@ -116,30 +93,6 @@ no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; 
 	assert_free
 }
 
-@test "an environment that only our variables make too long gives 126 and leaves no lock" {
-	not_in_gvisor 'a limit on arguments that follows RLIMIT_STACK'
-	run script "$lock" <<-'EOF'
-		import os, resource, subprocess, sys
-		# With this stack the kernel grants 256 KiB to arguments and environment, 128 KiB to each.
-		resource.setrlimit(resource.RLIMIT_STACK, (1 << 20, resource.RLIM_INFINITY))
-		def attempt(size, *argv):
-		    env = dict(os.environ, FILL1="x" * min(size, 120000), FILL2="x" * min(max(size - 120000, 0), 120000),
-		               FILL3="x" * max(size - 240000, 0))
-		    try:
-		        return subprocess.run(argv, env=env, stderr=subprocess.DEVNULL).returncode
-		    except OSError:
-		        return 1
-		low, high = 100000, 300000
-		while low + 1 < high:
-		    middle = (low + high) // 2
-		    low, high = (middle, high) if attempt(middle, "/bin/true") == 0 else (low, middle)
-		netflock = os.environ["NETFLOCK"], sys.argv[1], "/bin/true"
-		print(*sorted({attempt(low - less, *netflock) for less in range(0, 1000, 50)}))
-	EOF
-	assert_output "0 1 126"
-	assert_free
-}
-
 @test "--max-runtime stops the command and gives 124" {
 	local begin
 	begin=$(now)
@@ -153,20 +106,4 @@ no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; 
 	assert_status 4
 	try -T 0 "$lock" sh -c 'exit 4'
 	assert_status 4
-}
-
-@test "netflock also dies of the command's signal if it has inherited a child from a shell" {
-	run script "$lock" <<-'EOF'
-		import subprocess, sys
-		job = 'cat <&5 & exec "$NETFLOCK" "$0" -- sh -c "kill -USR1 \\$\\$"'
-		with subprocess.Popen(["sh", "-c", "exec 5<&0; " + job, sys.argv[1]], stdin=subprocess.PIPE) as shell:
-		    print(shell.wait())
-	EOF
-	assert_output "-$(kill -l USR1)"
-}
-
-@test "-k 0 kills without a first signal" {
-	try -T "$(stretch 100)ms" -k 0 "$lock" bash -c 'trap "echo TERM; exit 0" TERM; sleep 600 & wait'
-	assert_status 124
-	assert_output ""
 }

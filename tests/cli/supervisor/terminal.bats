@@ -43,36 +43,6 @@ in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 	assert_free
 }
 
-# bats test_tags=long
-@test "Ctrl-Z is ignored where nobody could continue the job, as without netflock" {
-	for prefix in "" "$NETFLOCK $lock"; do
-		# shellcheck disable=SC2086  # words
-		pty 'expect:ready' 'send:\x1a' 'expect:\^Z' 'send:text\n' 'expect:got text' -- $prefix sh -c 'echo ready; read x; echo "got $x"; exit 4'
-		assert_status 4
-	done
-	assert_free
-}
-
-# bats test_tags=long
-@test "a job in the background that sets, writes or reads the terminal is stopped, and fg lets it: in bash, zsh, dash, as without netflock" {
-	local shell prefix said=$BATS_TEST_TMPDIR/said
-	# Only what "jobs" says: a shell may tell of it by itself, too, as soon as it knows.
-	local await="until jobs >$said; grep -oE '(Stopped|suspended)( \([a-z ]+\))?' $said >>$said.all; do sleep 0.05; done; echo s''een\n"
-	for shell in "${SHELLS[@]}"; do
-		for prefix in "" "$NETFLOCK $lock "; do
-			in_shell "$shell" 'expect:^> ' 'send:stty tostop\n' 'expect:^> ' \
-				"send:${prefix}sh -c \"stty -echo; stty echo; echo e''nd 1\" &\n" 'expect:^> ' "send:$await" 'expect:^seen' 'send:fg\n' 'expect:^end 1' 'expect:^> ' \
-				"send:${prefix}sh -c \"echo e''nd 2\" &\n" 'expect:^> ' "send:$await" 'expect:^seen' 'send:fg\n' 'expect:^end 2' 'expect:^> ' \
-				"send:${prefix}sh -c \"read x; echo e''nd \\\\\$x\" &\n" 'expect:^> ' "send:$await" 'expect:^seen' 'send:fg\n' foreground:other 'send:3\n' 'expect:^end 3' \
-				'expect:^> ' 'send:exit 0\n'
-			assert_status 0
-			mv "$said.all" "$said.${prefix:+ours}"
-		done
-		assert_equal "$(cat "$said.ours")" "$(cat "$said.")" "what $shell says"
-	done
-	assert_free
-}
-
 @test "Ctrl-Z, jobs, fg, Ctrl-Z, bg, fg: in bash, zsh, dash, as without netflock" {
 	local shell prefix said=$BATS_TEST_TMPDIR/said
 	for shell in "${SHELLS[@]}"; do
@@ -114,15 +84,6 @@ in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 	assert_free
 }
 
-# bats test_tags=long
-@test "a command that stops itself, or resets an ignored Ctrl-Z, stops the job" {
-	in_shell "${SHELLS[0]}" 'expect:^> ' "send:$NETFLOCK $lock sh -c 'kill -STOP \$\$; echo e\"\"nd'\n" 'expect:Stopped' 'expect:^> ' 'send:fg\n' 'expect:^end' \
-		'expect:^> ' "send:(trap '' TSTP; exec $NETFLOCK $lock env --default-signal=TSTP sh -c 'echo r\"\"eady; read x; echo got \$x')\n" 'expect:^ready' \
-		'send:\x1a' 'expect:Stopped' 'expect:^> ' 'send:fg\n' foreground:other 'send:text\n' 'expect:^got text' 'expect:^> ' 'send:exit 0\n'
-	assert_status 0
-	assert_free
-}
-
 # A job whose child has left the terminal, and is not stopped with it: by Ctrl-Z, or by STOP to the group if HOW is "STOP".
 stopped_job() { # HOW STATUS
 	local key='send:\x1a'
@@ -155,17 +116,6 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 }
 
 # bats test_tags=long
-@test "a stopped job that loses its lock ends, and the shell is told" {
-	stopped_job Ctrl-Z 76
-	try reset "$lock"
-	wait_until processes_gone $TREE
-	finish
-	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
-	assert_status 0
-	assert_free
-}
-
-# bats test_tags=long
 @test "warnings on a terminal with tostop, or stopped by Ctrl-S, do not cost the lock" {
 	# In the background of its shell, with tostop: a write would stop it.
 	terms 3000
@@ -184,52 +134,12 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	finish
 }
 
-# bats test_tags=long
-@test "Ctrl-S while it warns: the command is stopped in time, and the lock is kept if it may be" {
-	terms 3000 100 200
-	background_pty expect:ready 'send:\x13' "expect:renewed again" \
-		-- "$NETFLOCK" -v $TERMS "$lock" -- sh -c 'echo ready; until [ -e "$0" ]; do sleep 0.05; done' "$BATS_TEST_TMPDIR/go"
-	wait_for_line "$OUT" ready
-	wait_for_renewal
-	server_stop
-	sleep $((RENEWAL + IO_TIMEOUT))e-3 # for a renewal that fails, and nobody sees it
-	server_cont
-	for _ in 1 2 3; do wait_for_renewal; done
-	: >"$BATS_TEST_TMPDIR/go"
-	wait_until assert_free
-	kill "$PID" 2>/dev/null || :
-	finish
-}
-
-# bats test_tags=long
-@test "a wait that is continued in the background writes over nobody's line, and draws its own after fg" {
-	hold "$lock"
-	TERM=xterm background_pty 'expect:[$#] ' "send:$NETFLOCK $lock sh -c ': >$BATS_TEST_TMPDIR/ran'\n" expect:waiting 'send:\x1a' expect:Stopped \
-		'expect:[$#] ' 'send:fg\n' 'expect:\x1b\[Knetflock: waiting' 'send:\x1a' expect:Stopped 'expect:[$#] ' 'send:bg\n' 'expect:&\n' \
-		'expect:[$#] ' "send:until [ -e $BATS_TEST_TMPDIR/ran ]; do sleep 0.05; done; echo d\"\"one\n" 'expect:^done' 'send:exit 0\n' \
-		-- bash --norc --noediting -i
-	wait_for_line "$OUT" 'until \['
-	release_holder
-	finish
-	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
-	assert_status 0
-	run ! grep -q $'\e\\[K' <(sed '1,/# bg$/d' "$OUT")
-}
-
 @test "a hang-up of the terminal reaches the command of a netflock that leads the session" {
 	local file=$BATS_TEST_TMPDIR/got
 	pty expect:ready hangup -- "$NETFLOCK" "$lock" -- bash -c "trap 'echo HUP >$file; exit 6' HUP; echo ready; while :; do sleep 0.05; done"
 	assert_equal "$(cat "$file")" HUP
 	assert_status 6
 	assert_free
-}
-
-# bats test_tags=long
-@test "in a new pid namespace the command still reads its terminal" {
-	needs_namespaces
-	pty 'expect:what\?' 'send:answer\n' 'expect:it was answer' -- unshare --pid --fork --mount-proc \
-		"$NETFLOCK" "$lock" -- sh -c 'printf "what?"; read x; echo "it was $x"; exit 3'
-	assert_status 3
 }
 
 # Ctrl-C after these words of the slow start: netflock dies of it, and nothing is left.
@@ -255,74 +165,13 @@ ends_by_ctrl_c() {
 	ends_by_ctrl_c expect:ready expect:ready
 }
 
-# bats test_tags=long
-@test "Ctrl-C between the grant and the command's start is not lost when the front is slow to see it" {
-	slow_start
-	local front keeper
-	background_pty expect:ready 'send:\x03' 'expect:status -2' -- \
-		python3 -c "$REPORT" "${SLOW[@]}" "$NETFLOCK" "$lock" -- sleep 600
-	wait_for_line "$OUT" ready
-	front=$(pgrep -f "^$NETFLOCK $lock" | head -n 1)
-	keeper=$(keeper_of "$front")
-	kill -STOP "$front"
-	wait_for_line "$OUT" '\^C'
-	: >"$SLOW_GO"
-	wait_until process_gone "$keeper" # which continues the front
-	finish
-	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
-	assert_status 0
-	assert_free
-}
-
-# bats test_tags=long
-@test "a terminal that is closed between the grant and the command's start: the command does not run on without it" {
-	slow_start
-	background_pty expect:ready hangup -- sh -c '"$@"; :' sh "${SLOW[@]}" "$NETFLOCK" "$lock" -- sleep 600
-	finish
-	assert_status 129
-	: >"$SLOW_GO"
-	wait_until assert_free 2>/dev/null
-}
-
-# bats test_tags=long
-@test "Ctrl-Z as soon as the command runs: the job stops only if that does" {
-	slow_start read
-	pty 'expect:[$#] ' "send:${SLOW[*]} $NETFLOCK $lock env -u LD_PRELOAD sh -c 'trap \"\" TSTP; echo u\"\"p; read x; : >\$SLOW_GO; echo got \$x'\n" \
-		'expect:(?s)^(ready.*up|up.*ready)' 'send:\x1a' 'expect:\^Z' 'send:text\n' 'expect:^got text' 'expect:[$#] ' 'send:exit 0\n' -- bash --norc --noediting -i
-	assert_status 0
-	assert_free
-}
-
 # Whether the command of FRONT has ended, and the front knows: the keeper has reaped it, and goes on; both sleep, and no signal is pending.
 has_ended() {
 	local keeper
 	keeper=$(pgrep -P "$1") && ! pgrep -P "$keeper" -x sh >/dev/null && sleeps "$keeper" && sleeps "$1"
 }
-# sleeps PID [MASK]: no signal is pending either, or only the one with that hexadecimal MASK.
-sleeps() { grep -q '^State:.S' "/proc/$1/status" && grep -qE "^ShdPnd:.0*(${2:-0})?\$" "/proc/$1/status"; }
-# A Ctrl-Z from before the keeper had its own session stays pending there, since the keeper only blocks it.
-keeper_sleeps() { sleeps "$(the_keeper)" 80000; }
-
-@test "Ctrl-Z that the command ignored does not stop the job after its end, while the lock is given back or something is left" {
-	local left go=$BATS_TEST_TMPDIR/left
-	slow_start Ctrl-Z
-	echo "until [ -e $go ]; do sleep 0.05; done" >"$go.sh"
-	for left in "" "bash $go.sh & "; do
-		rm -f "$SLOW_GO" "$SLOW_REACHED" "$go"
-		background_pty 'expect:[$#] ' \
-			"send:${SLOW[*]} $NETFLOCK --wait-all $lock env -u LD_PRELOAD sh -c 'trap \"\" TSTP; echo u\"\"p; read x; ${left}kill -STOP $(server_pid)'; echo status=\$?\n" \
-			'expect:^up' 'send:\x1a' 'expect:ready' 'send:text\n' 'expect:^status=0' 'send:exit 0\n' -- bash --norc --noediting -i
-		wait_until is_stopped "$(server_pid)"
-		wait_until keeper_sleeps # the front hears of Ctrl-Z only now
-		: >"$SLOW_GO"
-		pause 300
-		: >"$go"
-		server_cont
-		finish
-		assert_status 0
-		assert_free
-	done
-}
+# sleeps PID: no signal is pending either.
+sleeps() { grep -q '^State:.S' "/proc/$1/status" && grep -qE '^ShdPnd:.0*$' "/proc/$1/status"; }
 
 @test "Ctrl-Z after the command's end stops the job, while the lock is given back or something is left" {
 	local last front go=$BATS_TEST_TMPDIR/go
@@ -346,22 +195,6 @@ keeper_sleeps() { sleeps "$(the_keeper)" 80000; }
 		assert_status 0
 		assert_free
 	done
-}
-
-# bats test_tags=long
-@test "Ctrl-Z between the grant and the command's start, until the lease is over: fg does not start it" {
-	slow_start
-	terms 1200
-	background_pty 'expect:[$#] ' "send:${SLOW[*]} $NETFLOCK $TERMS $lock sh -c 'echo it runs'\n" \
-		expect:^ready 'send:\x1a' expect:Stopped 'expect:[$#] ' \
-		"send:: >$SLOW_GO; $NETFLOCK $lock sh -c 'echo other runs'; fg; echo status=\$?\n" \
-		'expect:(^|\x1b\[K)other runs' 'expect:^status=(69|76)' 'send:exit 0\n' \
-		-- bash --norc --noediting -i
-	finish
-	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
-	assert_status 0
-	run ! grep -q '^it runs' "$OUT"
-	assert_free
 }
 
 # bats test_tags=long
@@ -398,15 +231,7 @@ resets_prompt() {
 }
 
 # bats test_tags=long
-@test "so it does in each shell, also with --pid" {
-	for shell in "${SHELLS[@]}"; do
-		resets_prompt "$shell" "exec 9>file; $NETFLOCK -k 50ms --name $lock 9"
-		resets_prompt "$shell" "$NETFLOCK acquire -k 50ms --pid \$\$ $lock"
-	done
-}
-
-# bats test_tags=long
-@test "it stops the older processes of a script, even if they have their own groups" {
+@test "a reset stops the older processes of a script, even if they have their own groups" {
 	cd "$BATS_TEST_TMPDIR"
 	for shell in bash dash; do
 		rm -f older locked

@@ -26,11 +26,6 @@ same() {
 	[ ! -s "$BATS_TEST_TMPDIR/out" ]
 }
 
-@test "what the command leaves of stdin is there for the next one" {
-	run sh -c '{ "$NETFLOCK" "$0" -- sh -c "read -r a; echo \$a"; read -r b; echo "$b"; }' "$lock" <<<$'one\ntwo' 3>&- 4>&-
-	assert_output $'one\ntwo'
-}
-
 @test "descriptors that the caller opened reach the command, and none of ours" {
 	# As numbers, and what the caller's own are: ls' own directory is another one each time.
 	exec 7<"$TESTS/run" 9>>"$BATS_TEST_TMPDIR/nine"

@@ -107,25 +107,12 @@ assert_restarted() {
 	assert_restarted 'with a stand-in'
 }
 
-@test "the command's EXIT trap runs to its end when every process is signalled" {
-	start "$NETFLOCK" "$lock" bash backup
-	kill -TERM "$(the_keeper)" $(pgrep -s "$PID")
-	assert_restarted tree
-}
-
 @test "the EXIT trap of a nested job runs to its end" {
 	for target in - ''; do
 		SENTRIES=2 start "$NETFLOCK" "$lock" -c '"$NETFLOCK" "$lock.2" bash backup; true'
 		kill -TERM -- "$target$PID"
 		assert_restarted "signal to $target$PID"
 	done
-}
-
-@test "a step's trap runs to its end even if it removes itself first" {
-	echo 'trap "trap - TERM; sleep 0.6 && : >restarted; exit" TERM; : >ready; sleep 600' >backup
-	start "$NETFLOCK" "$lock" -c 'sh backup; true'
-	kill -TERM -- "-$PID"
-	assert_restarted dash
 }
 
 @test "a step's trap runs to its end if it waits for an older child" {

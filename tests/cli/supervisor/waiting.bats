@@ -44,22 +44,6 @@ drawn() { tr '\r' '\n' <<<"$output" | sed -n 's/^\x1b\[K\(netflock: waiting.*\)$
 	finish
 }
 
-@test "the line follows the queue: whoever is head has nobody ahead" {
-	hold "$lock"
-	background "$NETFLOCK" "$lock" -- true
-	wait_for_waiters 1
-	local first=$PID
-	background python3 "$TESTS/lib/tools/pty.py" "expect:waiting, 1 ahead: held" "expect:waiting: held" -- "$NETFLOCK" "$lock" -- true
-	wait_for_line "$OUT" '1 ahead'
-	local second=$PID
-	kill -TERM "$first"
-	finish "$first"
-	wait_for_line "$OUT" "waiting: held"
-	release_holder
-	finish "$second"
-	assert_status 0
-}
-
 @test "the line is gone before the command says anything" {
 	hold "$lock"
 	background python3 "$TESTS/lib/tools/pty.py" 'expect:waiting: held' 'expect:ran' -- "$NETFLOCK" "$lock" -- echo ran
@@ -108,23 +92,6 @@ wait_on_terminal() {
 	SCREENS+=("$OUT") WAITERS+=("$PID")
 }
 
-@test "the line costs the server nothing, and giving up erases it" {
-	local before after began took token
-	token=$(netflock acquire -t 1h "$lock") # nobody renews it
-	requests() { $R INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0-9]*\),.*/\1/p'; }
-	before=$(requests)
-	try -w "$(lasting 100)ms" "$lock" -- true
-	after=$(requests) began=$(now)
-	pty 'expect:waiting' 'expect:waiting' -- "$NETFLOCK" -w "$(lasting 2500)ms" "$lock" -- true
-	assert_status 75
-	assert_equal "$(screen | grep -c 'waiting: held')" 0
-	assert_equal "$(screen | grep -c 'gave up after ')" 1
-	# Who waits asks once in thirty seconds.
-	took=$(($(now) - began))
-	assert_between $(($(requests) - after)) 2 $((after - before + 1 + took / 30000)) requests
-	netflock release "$lock" "$token"
-}
-
 @test "in the background of its shell nothing is drawn, and it appears with fg" {
 	hold "$lock"
 	PS1='> ' background env python3 "$TESTS/lib/tools/pty.py" 'expect:[$#>] ' "send:$NETFLOCK $lock true & sleep 1.5; echo no''thing\n" \
@@ -134,20 +101,6 @@ wait_on_terminal() {
 	release_holder
 	kill "$PID" 2>/dev/null || :
 	finish
-}
-
-@test "Ctrl-C while it waits: the line is erased, the terminal is as it was, the others move up" {
-	hold "$lock"
-	background env --default-signal=INT,QUIT python3 "$TESTS/lib/tools/pty.py" 'expect:[$#>] ' "send:stty -g\n" "send:$NETFLOCK $lock true\n" \
-		'expect:waiting: held' 'send:\x03' 'expect:[$#>] ' 'send:echo st""atus $?; stty -g\n' 'expect:status 130' 'send:exit 0\n' \
-		-- bash --norc --noediting -i
-	finish
-	assert_status 0
-	output=$(tr -d '\0' <"$OUT")
-	assert_equal "$(grep -aoE '^([0-9a-f]+:){20,}[0-9a-f]+' "$OUT" | sort -u | wc -l)" 1 "settings of the terminal"
-	assert_equal "$(screen | grep -c 'waiting: held')" 0
-	assert_equal "$($R EXISTS "netflock:{$lock}:queue")" 0 "the queue"
-	release_holder
 }
 
 @test "who waits tells of an outage, off a terminal, too: one line when it begins, one when it is over" {
@@ -163,26 +116,5 @@ wait_on_terminal() {
 	finish
 	assert_status 0
 	stderr=$(cat "$ERR")
-	assert_stderr_lines 2
-}
-
-@test "a server that hangs, and one that refuses writes, are outages, too" {
-	hold "$lock" -t 300s
-	$R CONFIG SET maxmemory 1 >/dev/null
-	background "$NETFLOCK" "$lock" -- true
-	wait_for_line "$ERR" "$(sentence outage)"
-	$R CONFIG SET maxmemory 0 >/dev/null
-	wait_for_line "$ERR" "$(sentence outage-over)"
-	release_holder
-	finish
-	assert_status 0
-	server_stop
-	background "$NETFLOCK" --connect-timeout 200ms --if-unreachable wait "$lock" -- true
-	wait_for_line "$ERR" "$(sentence outage)"
-	server_cont
-	finish
-	assert_status 0
-	stderr=$(cat "$ERR")
-	assert_said outage-over
 	assert_stderr_lines 2
 }

@@ -126,6 +126,32 @@ compare_conflicts() {
 }
 has_entries() { [ "$(find "$1" -type f | wc -l)" = "$2" ]; }
 
+@test "a daemon keeps the lock in each form, until it ends or closes the descriptor" {
+	be_patient
+	compare theirs ours <<-'EOF'
+		for start in 'flock f' 'flock -F f' 'exec 3>f; flock 3;'; do
+			sh -c "$start setsid -f sh -c 'stay daemon; exec stay closed 3>&-'"; started
+			state "$start"
+			leave daemon; started
+			state closed
+			leave closed; await is_gone $STAYING
+		done
+		---
+		flock f: exclusive
+		daemon ends
+		closed: free
+		closed ends
+		flock -F f: exclusive
+		daemon ends
+		closed: free
+		closed ends
+		exec 3>f; flock 3;: exclusive
+		daemon ends
+		closed: free
+		closed ends
+	EOF
+}
+
 @test "a daemon does not keep the lock of a deleted file that a running script has closed" {
 	be_patient
 	compare theirs ours <<-'EOF'

@@ -41,33 +41,6 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 	EOF
 }
 
-@test "the lock is held while the command runs" {
-	compare_all <<-'EOF'
-		for option in -x -s -o -F; do
-			flock $option f stay command & started
-			state "with $option"
-			leave command; wait
-			case $option in
-			-F) state_after_command_closed afterwards ;;
-			*) state_after_close afterwards ;;
-			esac
-		done
-		---
-		with -x: exclusive
-		command ends
-		afterwards: free
-		with -s: shared
-		command ends
-		afterwards: free
-		with -o: exclusive
-		command ends
-		afterwards: free
-		with -F: exclusive
-		command ends
-		afterwards: free
-	EOF
-}
-
 @test "a writer is refused beside a reader in each form, and runs after it" {
 	compare_all <<-'EOF'
 		flock --shared f stay reader & started

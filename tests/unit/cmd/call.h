@@ -5,8 +5,7 @@
 
 #include <signal.h>
 
-#include "lock/roster.h"
-#include "snapshots.h"
+#include "cmocka/backend.h"
 
 /* In an expected text.  A backquote there stands for a double quote. */
 #define ANY "\001"   /* any bytes within a line */
@@ -15,33 +14,6 @@
 #define RED(text) "\033[31m" text "\033[0m"
 #define GREEN(text) "\033[32m" text "\033[0m"
 #define YELLOW(text) "\033[33m" text "\033[0m"
-
-#define CALL_LOCKS 6
-
-/* The history of a lock. */
-struct call_history {
-	const char *name;
-	const struct snapshot_run *runs;
-	int copies;		   /* of the last run, each 1 ms older */
-	int64_t cut, failures_cut; /* 0: none */
-	bool damaged;
-};
-
-/* clang-format off */
-#define RUNS(...) .runs = (const struct snapshot_run[8]){ __VA_ARGS__ }
-/* clang-format on */
-
-/* What happens when a request arrives whose line in the log begins like ON. */
-struct call_event {
-	const char *on;
-	int nth;		     /* of those requests; 0: each */
-	const struct snapshot *lock; /* replaces the lock of its name */
-	const char *keys;	     /* are typed */
-	int signal;		     /* is sent to the subcommand */
-	bool takes_a_second;
-	bool hangs; /* until it is interrupted */
-	int fails;  /* with this status and the text "no luck" */
-};
 
 enum call_output {
 	CALL_FILES,    /* stdout and stderr are two files */
@@ -60,19 +32,20 @@ struct call {
 	bool has_no_size;	      /* the terminal reports 0 by 0 */
 	const char *input;	      /* is typed ahead, without an echo */
 
-	const struct snapshot *locks[CALL_LOCKS];
-	int copies; /* a walk finds the first lock so often, numbered */
+	/* These are copied to the backend. */
+	const struct snapshot *locks[BACKEND_LOCKS];
+	int copies;
 	const struct roster *crontabs[2];
-	struct call_history histories[3];
-	const char *skipped[3]; /* keys with data that a walk finds */
-	struct call_event events[3];
+	struct backend_history histories[3];
+	const char *skipped[3];
+	struct backend_event events[3];
 
 	int status;	      /* negative: the signal that ends it */
 	const char *out;      /* default: nothing */
 	const char *cells;    /* "out" has only these columns: see cells.h */
 	const char *table;    /* as "out", but a blank matches several */
 	const char *err;      /* default: nothing */
-	const char *requests; /* the log of the server; default: any */
+	const char *requests; /* the log of the backend; default: any */
 };
 
 #endif

@@ -15,20 +15,20 @@
 
 #include "cmocka/test.h"
 
+#include "call.h"
 #include "cells.h"
 #include "forms.h"
 #include "options/form.h"
 #include "options/options.h"
-#include "server.h"
 
 #define WORDS_MAX 16
 #define HANG_SECONDS 30
 
-const struct lock_backend *const lock_backends[] = { &server_native,
-	&server_library, NULL };
+const struct lock_backend *const lock_backends[] = { &backend_native,
+	&backend_library, NULL };
 
 struct streams {
-	int out, err, log;    /* files */
+	int out, err;	      /* files */
 	int master, terminal; /* or -1 */
 };
 
@@ -114,9 +114,6 @@ run_child(const struct call *c, const struct streams *s)
 	struct options *o;
 	int status;
 
-	server.call = *c;
-	server.log = s->log;
-	server.keyboard = s->master;
 	redirect(c, s);
 	signal(SIGPIPE, SIG_DFL);
 	signal(SIGTERM, SIG_DFL);
@@ -189,12 +186,24 @@ close_terminal(const struct call *c, const struct streams *s)
 	close(s->master);
 }
 
+static inline void
+fill_backend(const struct call *c, int keyboard)
+{
+	backend_reset();
+	memcpy(backend.locks, c->locks, sizeof(c->locks));
+	memcpy(backend.crontabs, c->crontabs, sizeof(c->crontabs));
+	memcpy(backend.histories, c->histories, sizeof(c->histories));
+	memcpy(backend.skipped, c->skipped, sizeof(c->skipped));
+	memcpy(backend.events, c->events, sizeof(c->events));
+	backend.copies = c->copies;
+	backend.keyboard = keyboard;
+}
+
 static inline struct outcome
 run(const struct call *c)
 {
 	struct streams s = { .out = memfd_create("out", 0),
 		.err = memfd_create("err", 0),
-		.log = memfd_create("log", 0),
 		.master = -1,
 		.terminal = -1 };
 	struct outcome got = { 0 };
@@ -203,6 +212,7 @@ run(const struct call *c)
 
 	if (c->to == CALL_TERMINAL || c->to == CALL_COLOUR)
 		open_terminal(c, &s);
+	fill_backend(c, s.master);
 	assert_int_equal(pipe(alive), 0);
 	fflush(NULL);
 	child = fork();
@@ -219,7 +229,7 @@ run(const struct call *c)
 	    WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status);
 	read_and_close(s.out, &got.out);
 	read_and_close(s.err, &got.err);
-	read_and_close(s.log, &got.requests);
+	text_put(&got.requests, backend_requests());
 	if (c->cells != nullptr)
 		cells_pick(&got.out, c->cells);
 	return got;

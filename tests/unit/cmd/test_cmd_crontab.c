@@ -28,7 +28,7 @@ static const struct invocation {
 	int busy_waits;	     /* the jobs end after so many more */
 	int run_status;
 	bool removes_file, is_unlisted, is_job, has_other_user;
-	/* What is expected.  Times are in milliseconds after MINUTE. */
+	/* What is expected.  Times are in milliseconds after PASS_MINUTE. */
 	const char *events, *messages;
 	int status;
 } *current;
@@ -55,7 +55,7 @@ pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 	assert_true(all->children.run == cmd_crontab_child);
 	note("pass");
 	text_format(&events, "(%s %" PRId64 " %" PRId64 ")", c->jobs[0]->name,
-	    clock.minute - MINUTE, clock.now - MINUTE);
+	    clock.minute - PASS_MINUTE, clock.now - PASS_MINUTE);
 	children_fail(&all->children, current->run_status);
 	busy_waits = current->busy_waits;
 	if (current->edited != NULL)
@@ -201,7 +201,7 @@ cmd_run_job(const struct job_spec *spec, const struct options_typed *typed)
 	assert_true(typed->separated && typed->argv == spec->program.argv);
 	note("run");
 	text_format(&events, "(%s %" PRId64 ")", spec->lock.name,
-	    spec->lock.due_ms - MINUTE);
+	    spec->lock.due_ms - PASS_MINUTE);
 	job.spec = spec;
 	report.job = &job;
 	report.outcome = "ended";
@@ -418,7 +418,7 @@ TEST(a_pass_gets_a_status_of_netflock_but_never_that_of_a_command)
 	for (const struct job_end *e = endings; e < endings + COUNT(endings);
 	    e++) {
 		struct start s = {
-			.call = &call, .name = "shop/a", .due_ms = MINUTE
+			.call = &call, .name = "shop/a", .due_ms = PASS_MINUTE
 		};
 		int status;
 

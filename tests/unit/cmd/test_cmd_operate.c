@@ -280,7 +280,7 @@ static const struct call resets[] = {
 	    .requests = "inspect a\ncancel a id=- signed why=why\ncancel" ANY "\ncancel" ANY "\nreset a id=i1 " ANY "\n" },
 	{ .name = "--waiters succeeds without a holder, and counts for each lock",
 	    .words = "reset --waiters a c", .locks = { LOCK("a", .waiting = 1) }, .status = 1,
-	    .out = "a: 1 waiter cancelled\n", .err = "netflock: c: was not held\n", .requests = "inspect a\ncancel a id=- signed\ninspect c\nroster c\n" },
+	    .out = "a: 1 waiter cancelled\n", .err = "netflock: c: was not held\n", .requests = "inspect a\ncancel a id=- signed\ninspect c\nnames c\n" },
 	{ .name = "waiters that left by themselves are not said to wait",
 	    .words = "reset --waiters a", .locks = { LOCK("a", HELD(), .waiting = 3) },
 	    .events = { { .on = "cancel", .lock = &held_a } }, .out = TAKEN("a") },

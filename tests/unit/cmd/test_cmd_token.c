@@ -1,93 +1,45 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=operator limit=60 */
 /* netflock held, renew and release, with a backend in memory. */
-#include <inttypes.h>
-
-#include "lock/backend.h"
-#include "lock/operator.h"
+#include "cmocka/backend.h"
 #include "lock/token.h"
 #include "options/call.h"
 #include "options/form.h"
-#include "snapshots.h"
+
+#define INSPECTION "inspect a token=t1\n"
 
 struct scene {
 	const char *line;
 	const struct snapshot *lock;
-	const char *fails; /* the name of the request that does */
-	bool gone;	   /* the holder, after the inspection */
+	struct backend_event event;
 	int status;
 	const char *changes; /* the requests after the inspection */
 	const char *said;
 };
 
-static const struct scene *scene;
-static struct text changes;
-
-static enum result
-answer(const char *request, struct failure *f)
-{
-	if (scene->fails != NULL && strcmp(scene->fails, request) == 0)
-		return lock_fail(f, STATUS_REFUSED, "no luck");
-	return RESULT_OK;
-}
-
-static enum result
-inspect(struct operator *a, const char *name, int waiters,
-    struct snapshot *lock, struct failure *f)
-{
-	assert_string_equal(name, "a");
-	assert_string_equal(a->token, "t1");
-	if (answer("inspect", f) != RESULT_OK)
-		return RESULT_FAILED;
-	snapshots_build(lock, scene->lock, (size_t)waiters);
-	return RESULT_OK;
-}
-
-static enum result
-extend(struct operator *a, struct operator_extension *e, struct failure *f)
-{
-	(void)a;
-	ADD_WORD(&changes, "extend %s %s %s #%" PRId64 " %" PRId64 "%s",
-	    e->name, e->token, e->id, e->fence, e->lease_ms,
-	    e->once ? " once" : "");
-	e->ours = !scene->gone;
-	return answer("extend", f);
-}
-
-static enum result
-reset(struct operator *a, struct operator_removal *r, struct failure *f)
-{
-	(void)a;
-	assert_non_null(strchr(r->by, '@'));
-	assert_false(r->now || r->dry || r->retire || r->waiters != 0);
-	ADD_WORD(&changes, "%s %s %s %s", r->release ? "release" : "reset",
-	    r->name, r->token, r->id);
-	r->count = !scene->gone;
-	return answer("reset", f);
-}
-
-static const struct lock_operator requests = {
-	.inspect = inspect, .extend = extend, .reset = reset
-};
-static const struct lock_backend backend = {
-	.name = "native", .can = ~0U, .operator = &requests
-};
-const struct lock_backend *const lock_backends[] = { &backend, NULL };
+const struct lock_backend *const lock_backends[] = { &backend_native, NULL };
 
 static void
 check(const struct scene *scenes, size_t count)
 {
-	for (scene = scenes; scene < scenes + count; scene++) {
+	for (const struct scene *scene = scenes; scene < scenes + count;
+	    scene++) {
+		const char *log;
 		int status;
 
+		backend_reset();
+		backend.locks[0] = scene->lock;
+		backend.events[0] = scene->event;
 		PARSE(.line = scene->line);
 		status = options_form(parsed)->main(parsed);
+		log = backend_requests();
+		assert_memory_equal(log, INSPECTION, strlen(INSPECTION));
 		if (status != scene->status ||
-		    differs("changes", text_string(&changes), scene->changes) ||
+		    differs(
+			"changes", log + strlen(INSPECTION), scene->changes) ||
 		    differs("said", text_string(&call_messages), scene->said))
 			fail_msg("row %d, %s: status %d", (int)(scene - scenes),
 			    scene->line, status);
-		text_free(&changes);
 	}
 }
 
@@ -97,9 +49,11 @@ check(const struct scene *scenes, size_t count)
 #define AMONG_OTHERS(...) .lock = LOCK("a", HOLDERS(HOLDER("10", .fence = 2), HOLDER("1", __VA_ARGS__), HOLDER("", .fence = 9)))
 #define NOT_HELD .status = 1, .said = "a: not held by this token (released, reset, expired or never valid)"
 #define NO_MORE(why) .status = 1, .said = "a: not held by this token any more: it was " why
-#define FAILS(request) .fails = (request), .status = 77, .said = "a: no luck"
+#define FAILS(request) .event = { (request), .fails = 77 }, .status = 77, .said = "a: no luck"
 #define UNTOLD .status = 69, .said = "a: held by a netflock whose token is not known: it could not set the file's extended attribute"
-#define EXTENDS(ms) .changes = "extend a t1 i1 #7 " ms
+#define EXTENDS(ms) .changes = "extend a id=i1 token=t1 #7 " ms "\n"
+#define REMOVES(request) .changes = request " a id=i1 token=t1 signed\n"
+#define GONE_AT(request) .event = { (request), .lock = LOCK("a", .exists = true) }
 
 static const char long_id[TOKEN_ROOM + 1] = "i1";
 
@@ -137,7 +91,7 @@ static const struct scene renewals[] = {
 	{ .line = "renew a t1", ONE(.kind = SNAPSHOT_SCRIPT, .ttl_ms = 30000, .lease_ms = 55000), EXTENDS("30000") },
 	{ .line = "renew a t1", ONE(.kind = SNAPSHOT_PROGRAM, .ttl_ms = -1, .lease_ms = HOUR), EXTENDS("30000"),
 	    .said = "a: not extended: the lease ends in 1h, as before; give renew the same --ttl as acquire" },
-	{ .line = "renew a t1", ONE(), .gone = true, EXTENDS("30000"), NOT_HELD },
+	{ .line = "renew a t1", ONE(), GONE_AT("extend"), EXTENDS("30000"), NOT_HELD },
 	{ .line = "renew a t1", ONE(), FAILS("extend"), EXTENDS("30000") },
 	{ .line = "renew a t1", ONE(.lease_ms = ZERO), NOT_HELD },
 	{ .line = "renew a t1", ONE(.state = SNAPSHOT_REVOKED), NO_MORE("reset") },
@@ -145,13 +99,13 @@ static const struct scene renewals[] = {
 };
 
 static const struct scene releases[] = {
-	{ .line = "release a t1", AMONG_OTHERS(.kind = SNAPSHOT_LEASE), .changes = "release a t1 i1" },
-	{ .line = "release a t1", ONE(.kind = SNAPSHOT_SCRIPT), .changes = "release a t1 i1" },
-	{ .line = "release a t1", ONE(.kind = SNAPSHOT_PROGRAM), .changes = "release a t1 i1" },
-	{ .line = "release a t1", ONE(.kind = SNAPSHOT_COMMAND), .changes = "reset a t1 i1" },
-	{ .line = "release a t1", ONE(.kind = SNAPSHOT_LEASE, .state = SNAPSHOT_REVOKED), .changes = "release a t1 i1", NO_MORE("reset") },
-	{ .line = "release a t1", ONE(), .gone = true, .changes = "reset a t1 i1", NOT_HELD },
-	{ .line = "release a t1", ONE(), FAILS("reset"), .changes = "reset a t1 i1" },
+	{ .line = "release a t1", AMONG_OTHERS(.kind = SNAPSHOT_LEASE), REMOVES("release") },
+	{ .line = "release a t1", ONE(.kind = SNAPSHOT_SCRIPT), REMOVES("release") },
+	{ .line = "release a t1", ONE(.kind = SNAPSHOT_PROGRAM), REMOVES("release") },
+	{ .line = "release a t1", ONE(.kind = SNAPSHOT_COMMAND), REMOVES("reset") },
+	{ .line = "release a t1", ONE(.kind = SNAPSHOT_LEASE, .state = SNAPSHOT_REVOKED), REMOVES("release"), NO_MORE("reset") },
+	{ .line = "release a t1", ONE(), GONE_AT("reset"), REMOVES("reset"), NOT_HELD },
+	{ .line = "release a t1", ONE(), FAILS("reset"), REMOVES("reset") },
 	{ .line = "release a t1", ONE(.state = SNAPSHOT_COOLING), NO_MORE("released") },
 	{ .line = "release a t1", ONE(.state = SNAPSHOT_BROKEN), NOT_HELD },
 	{ .line = "release a t1", OTHERS(), NOT_HELD },

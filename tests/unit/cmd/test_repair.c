@@ -6,8 +6,8 @@
 #include "cmocka/test.h"
 
 #include "cmd/health/retry.h"
+#include "cmocka/snapshots.h"
 #include "lock/connection.h"
-#include "snapshots.h"
 
 /* clang-format off */
 #define ATTEMPTS(result) SCHEDULED(result), .schedule.attempts = 3, .schedule.superseded_at = NOW + HOUR

@@ -8,7 +8,7 @@
 
 #include "cmocka/wait.h"
 
-#define MINUTE INT64_C(1772421300000) /* 2026-03-02 03:15 UTC */
+#define PASS_MINUTE INT64_C(1772421300000) /* 2026-03-02 03:15 UTC */
 
 static struct simulation {
 	bool on_terminal;
@@ -16,11 +16,12 @@ static struct simulation {
 	bool (*expects_event)(int timeout_ms);
 } simulation;
 
-/* Step the wall clock, as if it had been WALL_MS after MINUTE at the start. */
+/* Step the wall clock, as if it had been WALL_MS after PASS_MINUTE at the
+ * start. */
 static inline void
 simulation_set_wall(int64_t wall_ms)
 {
-	clock_booted_ms = MINUTE + wall_ms - STARTED_MS;
+	clock_booted_ms = PASS_MINUTE + wall_ms - STARTED_MS;
 }
 
 static inline void

@@ -89,7 +89,7 @@ start_of(size_t index)
 {
 	struct start s = { .call = &call,
 		.job = file.jobs[index],
-		.due_ms = MINUTE,
+		.due_ms = PASS_MINUTE,
 		.awaited = true };
 
 	snprintf(s.name, sizeof(s.name), "shop/%s", s.job->name);
@@ -394,14 +394,14 @@ TEST(copies_start_only_after_the_first_run)
 
 	begin(NULL, "* * * * * a\n15 3 * * * a\n14 3 * * * a\n* * * * * a\n");
 	assert_int_equal(
-	    copies_open(&single, file.jobs[0], MINUTE + DUE_MINUTE), 0);
+	    copies_open(&single, file.jobs[0], PASS_MINUTE + DUE_MINUTE), 0);
 	assert_int_equal(single.count, 1);
 	copies_follow(&single);
 	copies_close(&single);
 	for (int started = 0; started < 2; started++) {
 		struct copies c = { 0 };
 
-		assert_int_equal(copies_open(&c, file.jobs[0], MINUTE), 0);
+		assert_int_equal(copies_open(&c, file.jobs[0], PASS_MINUTE), 0);
 		assert_int_equal(c.count, 2);
 		if (started)
 			copies_release(&c);
@@ -454,7 +454,7 @@ TEST(a_job_becomes_a_scheduled_run)
 		assert_int_equal(start_prepare(&run, &s), 0);
 		assert_string_equal(spec->lock.name, "shop/a");
 		assert_string_equal(spec->lock.argv[2], "work");
-		assert_int_equal(spec->lock.due_ms, MINUTE);
+		assert_int_equal(spec->lock.due_ms, PASS_MINUTE);
 		assert_ptr_equal(
 		    spec->lock.schedule, row->copy ? NULL : &run.schedule);
 		assert_int_equal(spec->waiting.alone, row->alone);
@@ -538,7 +538,7 @@ TEST(a_copy_runs_only_if_the_first_run_has_started)
 
 		begin(NULL, "* * * * * a\n* * * * * a\n");
 		s = start_of(0);
-		assert_int_equal(copies_open(&s.copies, s.job, MINUTE), 0);
+		assert_int_equal(copies_open(&s.copies, s.job, PASS_MINUTE), 0);
 		if (started)
 			copies_release(&s.copies);
 		copies_follow(&s.copies);

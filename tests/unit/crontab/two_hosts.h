@@ -1,22 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * A backend that answers the requests of a pass from memory, and lists them in
- * "requests".  The first host of its roster is the caller, and the second one
- * is called "other".  Fill "server" before the first request.
+ * The hooks that give the fake backend a roster of two hosts: the caller, and
+ * one that is called "other".  Fill "server", and call two_hosts_begin().
  */
-#ifndef TEST_SERVER_H
-#define TEST_SERVER_H
-
-#include <inttypes.h>
-#include <signal.h>
+#ifndef TEST_TWO_HOSTS_H
+#define TEST_TWO_HOSTS_H
 
 #include "base/error/failure.h"
 #include "base/error/status.h"
+#include "cmocka/backend.h"
 #include "crontab/server/publish.h"
-#include "lock/backend.h"
-#include "lock/operator.h"
-#include "lock/roster.h"
-#include "lock/roster_jobs.h"
 
 #include "shop.h"
 #include "simulation.h"
@@ -50,60 +43,52 @@ static struct server {
 	enum roster_state states[ROSTER_RUNNING + 1];
 	enum event events[8], later; /* by the number of the request */
 	/* Its own: */
-	size_t count;
-	int64_t revisions, logged_ms;
+	enum event event;   /* of the latest request */
+	int64_t connect_ms; /* its timeout */
+	int interrupt_fd;
+	char hashes[64]; /* the latest findings or guesses */
+	int64_t revisions, logged_ms, arrived_ms;
 } server;
 
-static struct text requests;
-static struct text last_text; /* of the latest request with a catalog or hash */
-
 static inline void
-log_request(const char *word)
+note_connection(const struct session_settings *settings)
 {
-	text_format(&requests, "%s%s", requests.len > 0 ? " " : "", word);
-}
-
-static inline void
-open_connection(struct operator* a, const struct session_settings *settings)
-{
-	(void)a;
 	assert_string_equal(settings->name, "shop/*");
 	assert_true(settings->globs);
 	assert_ptr_equal(settings->with, call.defaults.lock.with);
 	assert_int_equal(settings->with_count, call.defaults.lock.with_count);
-	log_request("connect");
+	backend_log("connect");
 }
 
 /* Log the time if it has changed, and let the next event happen. */
-static inline enum event
-take_event(void)
+static inline enum result
+take_event(struct operator* a, struct failure *f)
 {
-	enum event event = server.count < COUNT(server.events)
-			       ? server.events[server.count]
-			       : ANSWER;
+	size_t index = (size_t)backend.requests - 1;
+	enum event event =
+	    index < COUNT(server.events) ? server.events[index] : ANSWER;
+	char time[24];
 
 	if (event == ANSWER)
 		event = server.later;
-	server.count++;
+	server.event = event;
+	server.connect_ms = a->connect_ns / DEADLINE_MS;
+	server.interrupt_fd = a->interrupt_fd;
+	snprintf(time, sizeof(time), "@%" PRId64, elapsed_ms());
 	if (elapsed_ms() != server.logged_ms)
-		text_format(&requests, "@%" PRId64, elapsed_ms());
+		backend_log(time);
 	server.logged_ms = elapsed_ms();
+	server.arrived_ms = clock_booted_ms + clock_now / DEADLINE_MS;
 	if ((event & (TERM | INTERRUPT)) != 0)
 		receive_signal(SIGTERM);
 	if ((event & DISPATCH) != 0) {
 		server.active = OTHER;
-		server.claimed = MINUTE;
+		server.claimed = PASS_MINUTE;
 		server.progress.dispatched = true;
 	}
 	server.revisions += (event & REVISE) != 0;
 	clock_now += (event & SLOW) != 0 ? server.slow_ms * DEADLINE_MS : 0;
 	clock_booted_ms += (event & STEP) != 0 ? server.slow_ms : 0;
-	return event;
-}
-
-static inline enum result
-result_of(enum event event, struct failure *f)
-{
 	if ((event & DOWN) != 0)
 		return failure_as(RESULT_FAILED, f, STATUS_UNAVAILABLE, "down");
 	if ((event & DENY) != 0)
@@ -112,52 +97,6 @@ result_of(enum event event, struct failure *f)
 		return failure_as(
 		    RESULT_INTERRUPTED, f, STATUS_OS, "interrupted");
 	return RESULT_OK;
-}
-
-static inline void
-log_lines(const char *text)
-{
-	text_put(&requests, "(");
-	for (; *text != '\0'; text++)
-		if (*text != '\n' || text[1] != '\0')
-			text_add(&requests, *text == '\n' ? "," : text, 1);
-	text_put(&requests, ")");
-}
-
-static inline void
-log_roster_request(const struct roster_request *q)
-{
-	static const struct {
-		const char *word;
-		bool shows_text;
-	} forms_of[] = { [ROSTER_READ] = { "read", false },
-		[ROSTER_READ_NAMES] = { "names", false },
-		[ROSTER_PAUSE] = { "pause", false },
-		[ROSTER_VISIT] = { "visit", false },
-		[ROSTER_TAKE] = { "take", false },
-		[ROSTER_LIST] = { "list", true },
-		[ROSTER_STORE] = { "store", false },
-		[ROSTER_SYNCED] = { "synced", true },
-		[ROSTER_PROGRESS] = { "progress", false },
-		[ROSTER_REPORT] = { "report", true },
-		[ROSTER_HAND_OVER] = { "hand-over", true },
-		[ROSTER_FINDINGS] = { "findings", false },
-		[ROSTER_GUESSES] = { "guesses", false },
-		[ROSTER_SOURCES] = { "sources", false },
-		[ROSTER_LEAVE] = { "leave", false } };
-	const struct roster_progress *p = &q->progress;
-	bool is_heartbeat = q->operation == ROSTER_PROGRESS && !p->dispatched;
-
-	log_request(is_heartbeat ? "heartbeat" : forms_of[q->operation].word);
-	if (forms_of[q->operation].shows_text) {
-		log_lines(q->text);
-	} else if (q->text != NULL && q->operation != ROSTER_SOURCES) {
-		text_empty(&last_text);
-		text_put(&last_text, q->text);
-	}
-	text_format(&requests, "%s%s%s%s", q->has_extras ? "+extras" : "",
-	    p->retries ? "+retries" : "", p->leftovers ? "+leftovers" : "",
-	    p->dispatched && p->start_from <= MINUTE ? "+unstarted" : "");
 }
 
 static inline void
@@ -208,31 +147,24 @@ fill_lists(struct roster *r, enum roster_operation operation)
 	r->stale |= server.refuses_lists;
 }
 
-static inline enum result
-answer_roster(struct operator* a, const struct roster_request *q,
-    struct roster *r, struct failure *f)
+static inline void
+fill_roster(const struct roster_request *q, struct roster *r)
 {
 	struct text sources = {};
-	enum event event;
 
-	(void)a;
-	assert_string_equal(r->name, "shop");
-	assert_int_equal(q->minute, MINUTE);
+	assert_int_equal(q->minute, PASS_MINUTE);
 	if (q->operation == ROSTER_VISIT)
-		assert_int_equal(
-		    q->self->clock, clock_booted_ms + clock_now / DEADLINE_MS);
-	log_roster_request(q);
-	event = take_event();
-	if (result_of(event, f) != RESULT_OK)
-		return result_of(event, f);
-	r->stale = (event & STALE) != 0;
+		assert_int_equal(q->self->clock, server.arrived_ms);
+	if (q->operation == ROSTER_FINDINGS || q->operation == ROSTER_GUESSES)
+		snprintf(server.hashes, sizeof(server.hashes), "%s", q->text);
+	r->stale = (server.event & STALE) != 0;
 	if (q->operation == ROSTER_TAKE && !r->stale)
 		server.active = SELF;
 	fill_hosts(r, q->self);
 	fill_lists(r, q->operation);
 	r->now = clock_booted_ms + clock_now / DEADLINE_MS;
-	r->revision = (event & FORGET) != 0 ? 0 : 1 + server.revisions;
-	r->minute = server.active == SELF ? MINUTE : server.claimed;
+	r->revision = (server.event & FORGET) != 0 ? 0 : 1 + server.revisions;
+	r->minute = server.active == SELF ? PASS_MINUTE : server.claimed;
 	r->updated = server.updated;
 	r->progress = server.progress;
 	r->in_sync = !server.edited;
@@ -241,12 +173,14 @@ answer_roster(struct operator* a, const struct roster_request *q,
 	text_free(&sources);
 	r->pause.current = server.paused_until > r->now;
 	r->pause.until = server.paused_until;
-	return RESULT_OK;
 }
 
 static inline void
-answer_job(struct roster_job *job)
+fill_job(const struct roster_jobs *jobs, struct roster_job *job)
 {
+	assert_string_equal(jobs->roster->name, "shop");
+	assert_int_equal(jobs->minute, PASS_MINUTE);
+	assert_null(strchr(jobs->host, ' '));
 	job->state =
 	    job->action <= ROSTER_REPLACE ? ROSTER_UNCLAIMED : ROSTER_DONE;
 	if (job->action >= ROSTER_IN_USE && strncmp(job->name, "busy", 4) == 0)
@@ -259,7 +193,7 @@ answer_job(struct roster_job *job)
 		text_put(&job->carried, "* * * * *");
 	if (job->action == ROSTER_EXPORT ||
 	    job->action == ROSTER_EXPORT_SHARED) {
-		assert_int_equal(job->due_ms, MINUTE - server.late_ms);
+		assert_int_equal(job->due_ms, PASS_MINUTE - server.late_ms);
 		text_put(&job->carried, "exported");
 	}
 	if (job->action == ROSTER_IMPORT) {
@@ -270,42 +204,15 @@ answer_job(struct roster_job *job)
 	}
 }
 
-static inline enum result
-answer_jobs(struct operator* a, struct roster_jobs *jobs, struct failure *f)
+static inline void
+two_hosts_begin(void)
 {
-	static const char *const actions[] = { "ask", "keep", "amend",
-		"replace", "drop", "block", "export", "export-shared", "import",
-		"describe", "in-use", "running" };
-	const char *separator = "";
-	enum result result;
-
-	(void)a;
-	assert_string_equal(jobs->roster->name, "shop");
-	assert_int_equal(jobs->minute, MINUTE);
-	assert_null(strchr(jobs->host, ' '));
-	log_request("[");
-	for (size_t i = 0; i < jobs->count; i++) {
-		if (jobs->all[i].state != ROSTER_UNKNOWN)
-			continue;
-		text_format(&requests, "%s%s %s", separator,
-		    actions[jobs->all[i].action], jobs->all[i].name);
-		separator = ", ";
-	}
-	text_put(&requests, "]");
-	result = result_of(take_event(), f);
-	if (result != RESULT_OK)
-		return result;
-	for (size_t i = 0; i < jobs->count; i++)
-		if (jobs->all[i].state == ROSTER_UNKNOWN)
-			answer_job(&jobs->all[i]);
-	jobs->on_batch(jobs->arg);
-	return RESULT_OK;
+	backend_reset();
+	backend = (struct backend){ .only_crontab = "shop",
+		.on_open = note_connection,
+		.on_request = take_event,
+		.fill_roster = fill_roster,
+		.fill_job = fill_job };
 }
-
-static const struct lock_operator server_operator = {
-	.open = open_connection, .roster = answer_roster, .enlist = answer_jobs
-};
-static const struct lock_backend server_backend = {
-	.name = "test", .operator= & server_operator };
 
 #endif

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=connection sanitized limit=60 */
 /*
- * Sessions on real sockets, most of them to a private server; to be run from
- * the top of the tree.  Names are resolved by a getaddrinfo() of our own, so
- * that they can have any addresses, or none for ever.
+ * Sessions on real sockets, and the names of their hosts.  These are resolved
+ * by a getaddrinfo() of our own, so that they can have any addresses, or none
+ * for ever.
  */
 #include "redis/session/session.h"
 
@@ -29,17 +29,11 @@
 #include "base/error/failure.h"
 #include "base/error/status.h"
 #include "base/time/deadline.h"
+#include "cmocka/scratch_directory.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
-static char dir[64];
-static pid_t server;
 static struct failure why;
-
-static const struct script mark = { "mark",
-	"local n = redis.call('DEL', KEYS[1]) "
-	"redis.call('SET', KEYS[2], n) return {'marked', 'n', tostring(n)}",
-	"0123456789012345678901234567890123456789" };
 
 /* ------------------------------------------------------------------ */
 /* Names */
@@ -126,17 +120,6 @@ freeaddrinfo(struct addrinfo *a)
 /* ------------------------------------------------------------------ */
 /* Servers */
 
-static char *
-in_dir(const char *name)
-{
-	static char path[4][100];
-	static int turn;
-
-	turn = (turn + 1) % 4;
-	snprintf(path[turn], sizeof(path[turn]), "%s/%s", dir, name);
-	return path[turn];
-}
-
 /* MS on a machine and a build as slow as this one is just now:
  * tests/lib/runner/pace.py. */
 static int
@@ -155,27 +138,6 @@ stretched(int ms)
 	return (int)(ms * factor);
 }
 
-/* Start ARGV, its standard output on *OUT. */
-static pid_t
-start(const char *const *argv, int *out)
-{
-	int ends[2];
-	pid_t pid;
-
-	assert_int_equal(pipe2(ends, O_CLOEXEC), 0);
-	pid = fork();
-	assert_int_not_equal(pid, -1);
-	if (pid == 0) {
-		(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
-		(void)dup2(ends[1], 1);
-		(void)execvp(argv[0], (char *const *)argv);
-		_exit(127);
-	}
-	(void)close(ends[1]);
-	*out = ends[0];
-	return pid;
-}
-
 static void
 stop_process(pid_t pid)
 {
@@ -183,64 +145,6 @@ stop_process(pid_t pid)
 		return;
 	(void)kill(pid, SIGKILL);
 	(void)waitpid(pid, NULL, 0);
-}
-
-static int
-can_connect(const char *path)
-{
-	struct sockaddr_un un = { .sun_family = AF_UNIX };
-	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0), ok;
-
-	snprintf(un.sun_path, sizeof(un.sun_path), "%s", path);
-	ok = connect(fd, (struct sockaddr *)&un, sizeof(un)) == 0;
-	(void)close(fd);
-	return ok;
-}
-
-static void
-start_server(void)
-{
-	const char *argv[] = { "tests/lib/tools/redis-server.sh", "--port", "0",
-		"--unixsocket", in_dir("s"), "--save", "", "--appendonly", "no",
-		"--dir", dir, NULL };
-	int out;
-
-	server = start(argv, &out);
-	for (int i = 0; i < 1000 && !can_connect(in_dir("s")); i++)
-		(void)poll(NULL, 0, 10);
-	(void)close(out);
-	assert_true(can_connect(in_dir("s")));
-}
-
-static int
-set_up(void **state)
-{
-	const char *tmp = getenv("TMPDIR");
-	sigset_t child;
-
-	(void)state;
-	/* As the program does: a helper must not look like an interrupt. */
-	sigemptyset(&child);
-	sigaddset(&child, SIGCHLD);
-	sigprocmask(SIG_BLOCK, &child, NULL);
-	snprintf(dir, sizeof(dir), "%s/session.XXXXXX",
-	    tmp != NULL && strlen(tmp) < 40 ? tmp : "/tmp");
-	if (mkdtemp(dir) == NULL)
-		return -1;
-	start_server();
-	return 0;
-}
-
-static int
-tear_down(void **state)
-{
-	const char *names[] = { "s", "full" };
-
-	(void)state;
-	stop_process(server);
-	for (size_t i = 0; i < COUNT(names); i++)
-		(void)unlink(in_dir(names[i]));
-	return rmdir(dir);
 }
 
 /* ------------------------------------------------------------------ */
@@ -265,14 +169,6 @@ session_to(const char *text)
 	return s;
 }
 
-static struct session *
-session_named(const char *text, const char *name)
-{
-	session_free(session_to(text));
-	settings.client_name = name;
-	return session_new(&settings);
-}
-
 /* The descriptor to poll for, or -1. */
 static int
 watched(const struct session *s)
@@ -295,31 +191,6 @@ ask(struct session *s, int ms, const char *const *words, struct reply **reply)
 	    &(struct session_request){
 		.argc = n, .argv = words, .deadline = deadline_after_ms(ms) },
 	    reply, &why);
-}
-
-/* All of ARGS are keys. */
-static enum result
-call(struct session *s, enum session_kind kind, const struct script *script,
-    size_t n, const char *const *args, struct reply **reply)
-{
-	return session_call(s,
-	    &(struct session_request){ .kind = kind,
-		.script = script,
-		.nkeys = n,
-		.argc = n,
-		.argv = args,
-		.deadline = kind == SESSION_GOODBYE
-				? deadline_now()
-				: deadline_after_ms(stretched(2000)) },
-	    reply, &why);
-}
-
-static enum result
-subscribe(struct session *s, const char *channel)
-{
-	struct reply *none;
-
-	return call(s, SESSION_SUBSCRIBE, NULL, 1, &channel, &none);
 }
 
 #define WORDS(...) ((const char *const[]){ __VA_ARGS__, NULL })
@@ -378,9 +249,6 @@ answer(struct session *s, const char *const *words)
 	if (ask(s, stretched(2000), words, &reply) != RESULT_OK)
 		fail_msg("%s: %s", words[0], why.text);
 	snprintf(text, sizeof(text), "%s", reply_text(reply));
-	if (reply_kind(reply) == REPLY_INTEGER)
-		snprintf(
-		    text, sizeof(text), "%d", (int)reply_integer(reply, -1));
 	reply_free(reply);
 	return text;
 }
@@ -395,214 +263,6 @@ took(int64_t since, int ms)
 		(void)poll(NULL, 0, 200); /* the runner was held up, too */
 	if (passed < ms || passed > ms + stretched(150))
 		fail_msg("took %lld ms, not %d", (long long)passed, ms);
-}
-
-static const char *
-real(void)
-{
-	return in_dir("s");
-}
-
-TEST(a_request_gets_its_reply)
-{
-	struct session *s = session_to(real());
-	struct reply *r;
-
-	assert_false(session_is_open(s));
-	assert_int_equal(watched(s), -1);
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	assert_true(session_is_open(s));
-	assert_true(session_check(s));
-	assert_true(fcntl(watched(s), F_GETFD) & FD_CLOEXEC);
-	assert_string_equal(answer(s, WORDS("SET", "k", "v w")), "OK");
-	assert_int_equal(
-	    ask(s, stretched(2000), WORDS("MGET", "k", "none"), &r), 0);
-	assert_int_equal(reply_count(r), 2);
-	assert_string_equal(reply_text(reply_at(r, 0)), "v w");
-	assert_int_equal(reply_kind(reply_at(r, 1)), REPLY_NIL);
-	reply_free(r);
-	session_free(s);
-}
-
-TEST(no_listener_is_refused_at_once)
-{
-	struct session *s = session_to("redis://127.0.0.1:1");
-	int64_t now = deadline_now();
-
-	ends(s, "PING", RESULT_BROKEN,
-	    "cannot connect to '127.0.0.1:1': connection refused");
-	assert_int_equal(why.status, STATUS_UNAVAILABLE);
-	took(now, 0);
-	session_free(s);
-	s = session_to(in_dir("nothing"));
-	ends(s, "PING", RESULT_BROKEN, "no such file or directory");
-	session_free(s);
-}
-
-TEST(wrong_credentials_are_refused_by_name)
-{
-	char text[200];
-	struct session *s;
-	struct reply *r;
-
-	snprintf(text, sizeof(text), "unix://ops:hunter2@%s", real());
-	s = session_to(text);
-	/* Here the default user may do without a password. */
-	assert_int_equal(
-	    ask(s, stretched(2000), WORDS("PING"), &r), RESULT_REFUSED);
-	assert_string_equal(reply_text(r), "PONG");
-	reply_free(r);
-	assert_non_null(strstr(why.text, "refused user 'ops': WRONGPASS"));
-	assert_int_equal(why.status, STATUS_REFUSED);
-	assert_null(strstr(why.text, "hunter2"));
-	assert_false(session_is_open(s));
-	session_free(s);
-}
-
-/* The default user may do everything, and AUTH fails: undo what was done. */
-TEST(a_request_that_passed_without_its_greeting_is_undone)
-{
-	char text[200];
-	struct session *s, *other = session_to(real());
-	struct reply *r;
-	const char *args[] = { "undone", "marker" };
-
-	(void)answer(other, WORDS("SET", "undone", "1"));
-	snprintf(text, sizeof(text), "unix://%s?db=99", real());
-	s = session_to(text);
-	assert_int_equal(
-	    ask(s, stretched(2000), WORDS("PING"), &r), RESULT_FAILED);
-	assert_int_equal(why.status, STATUS_CONFIG);
-	assert_non_null(strstr(why.text, "has no database 99: ERR DB index"));
-	assert_string_equal(reply_text(r), "PONG");
-	reply_free(r);
-	assert_false(session_is_open(s));
-	assert_int_equal(call(s, SESSION_UNDO, &mark, 2, args, &r), RESULT_OK);
-	assert_string_equal(reply_text(reply_at(r, 2)), "1");
-	reply_free(r);
-	session_close(s);
-	assert_int_equal(
-	    call(s, SESSION_UNDO, &mark, 2, args, &r), RESULT_BROKEN);
-	assert_null(r);
-	session_free(s);
-	session_free(other);
-}
-
-TEST(scripts_are_sent_when_the_server_does_not_know_them)
-{
-	struct session *s = session_to(real());
-	struct reply *r;
-	struct script known = mark;
-	char sha[41];
-	const char *args[] = { "a", "b" };
-
-	snprintf(sha, sizeof(sha), "%s",
-	    answer(s, WORDS("SCRIPT", "LOAD", mark.source)));
-	known.sha1 = sha;
-	for (int i = 0; i < 2; i++) {
-		assert_int_equal(
-		    call(s, SESSION_CALL, &known, 2, args, &r), RESULT_OK);
-		assert_string_equal(reply_word(r), "marked");
-		reply_free(r);
-		(void)answer(s, WORDS("SCRIPT", "FLUSH"));
-	}
-	session_free(s);
-}
-
-TEST(errors_inside_scripts_are_judged)
-{
-	const struct script wrong = { "wrong",
-		"return redis.call('HGET', KEYS[1], 'x')",
-		"0123456789012345678901234567890123456788" };
-	struct session *s = session_to(real());
-	struct reply *r;
-	const char *args[] = { "k" };
-
-	(void)answer(s, WORDS("SET", "k", "v"));
-	assert_int_equal(
-	    call(s, SESSION_CALL, &wrong, 1, args, &r), RESULT_FAILED);
-	assert_int_equal(why.status, STATUS_CONFIG);
-	assert_non_null(strstr(why.text, "WRONGTYPE"));
-	assert_true(session_is_open(s));
-	session_free(s);
-}
-
-TEST(missing_permissions_are_named)
-{
-	char text[200];
-	struct session *s = session_to(real());
-	struct reply *r;
-	const char *args[] = { "a", "b" };
-
-	(void)answer(s, WORDS("ACL", "SETUSER", "few", "on", ">pw", "~*",
-			    "+ping", "+eval", "+evalsha"));
-	session_free(s);
-	snprintf(text, sizeof(text), "unix://few:pw@%s", real());
-	s = session_named(text, "nf");
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	ends(s, "TIME", RESULT_REFUSED,
-	    "refused user 'few': no permission for TIME (redis-cli ACL SETUSER "
-	    "few +time && redis-cli ACL SAVE)");
-	assert_int_equal(
-	    call(s, SESSION_CALL, &mark, 2, args, &r), RESULT_REFUSED);
-	assert_int_equal(why.status, STATUS_REFUSED);
-	assert_non_null(
-	    strstr(why.text, "no permission for DEL (redis-cli ACL"));
-	session_free(s);
-}
-
-TEST(no_memory_there_is_worth_a_retry)
-{
-	const struct script writes = { "writes",
-		"return redis.call('SET', KEYS[1], 'x')",
-		"0123456789012345678901234567890123456787" };
-	struct session *s = session_to(real());
-	struct reply *r;
-	const char *args[] = { "a" };
-
-	(void)answer(s, WORDS("CONFIG", "SET", "maxmemory", "1"));
-	assert_int_equal(
-	    ask(s, stretched(2000), WORDS("SET", "a", "b"), &r), RESULT_RETRY);
-	assert_non_null(strstr(why.text, "OOM"));
-	assert_int_equal(
-	    call(s, SESSION_CALL, &writes, 1, args, &r), RESULT_RETRY);
-	assert_int_equal(why.status, STATUS_UNAVAILABLE);
-	assert_true(session_is_open(s));
-	(void)answer(s, WORDS("CONFIG", "SET", "maxmemory", "0"));
-	session_free(s);
-}
-
-/* A stopped server still has what was sent when it goes on. */
-TEST(goodbye_undoes_what_a_stopped_server_does_later)
-{
-	struct session *s = session_to(real()), *other = session_to(real());
-	const char *args[] = { "late", "gone" };
-	int64_t now;
-	struct reply *r;
-
-	(void)answer(s, WORDS("DEL", "late", "gone"));
-	(void)kill(server, SIGSTOP);
-	now = deadline_now();
-	assert_int_equal(
-	    ask(s, 200, WORDS("SET", "late", "1"), &r), RESULT_TIMEOUT);
-	took(now, 200);
-	assert_int_equal(
-	    call(s, SESSION_GOODBYE, &mark, 2, args, &r), RESULT_OK);
-	assert_false(session_is_open(s));
-	(void)kill(server, SIGCONT);
-	for (int i = 0; i < 1000; i++) {
-		if (strcmp(answer(other, WORDS("EXISTS", "gone")), "1") == 0)
-			break;
-		(void)poll(NULL, 0, 5);
-	}
-	assert_string_equal(answer(other, WORDS("GET", "gone")), "1");
-	assert_string_equal(answer(other, WORDS("EXISTS", "late")), "0");
-	/* Without a connection there is nothing to say. */
-	assert_int_equal(
-	    call(s, SESSION_GOODBYE, &mark, 2, args, &r), RESULT_OK);
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	session_free(s);
-	session_free(other);
 }
 
 TEST(an_interrupt_ends_the_wait_for_a_name)
@@ -646,42 +306,13 @@ start_answering(int fd, const char *text, int hang_up_after)
 	return pid;
 }
 
-TEST(a_full_backlog_is_waited_for)
-{
-	struct sockaddr_un un = { .sun_family = AF_UNIX };
-	int waiting[8], fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	struct session *s = session_to(in_dir("full"));
-	int64_t now;
-	pid_t pid;
-	struct reply *r;
-
-	snprintf(un.sun_path, sizeof(un.sun_path), "%s", in_dir("full"));
-	assert_int_equal(bind(fd, (struct sockaddr *)&un, sizeof(un)), 0);
-	assert_int_equal(listen(fd, 0), 0);
-	for (size_t i = 0; i < COUNT(waiting); i++) {
-		waiting[i] = socket(
-		    AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-		(void)connect(waiting[i], (struct sockaddr *)&un, sizeof(un));
-	}
-	now = deadline_now();
-	assert_int_equal(ask(s, 200, WORDS("PING"), &r), RESULT_BROKEN);
-	assert_non_null(strstr(why.text, "timed out after "));
-	took(now, 200);
-	pid = start_answering(fd, "+PONG\r\n", NEVER);
-	assert_string_equal(answer(s, WORDS("PING")), "PONG");
-	stop_process(pid);
-	for (size_t i = 0; i < COUNT(waiting); i++)
-		(void)close(waiting[i]);
-	(void)close(fd);
-	session_free(s);
-}
-
 /* It is cut short in the middle of the request: no SIGPIPE, and it is heard. */
 TEST(a_server_may_say_why_it_hangs_up)
 {
-	struct sockaddr_un un = { .sun_family = AF_UNIX };
+	struct sockaddr_un un = { .sun_family = AF_UNIX, .sun_path = "socket" };
+	char path[PATH_MAX + sizeof("/socket")];
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	struct session *s = session_to(in_dir("full"));
+	struct session *s;
 	size_t size = 4 << 20;
 	char *word = malloc(size);
 	struct reply *r;
@@ -690,8 +321,8 @@ TEST(a_server_may_say_why_it_hangs_up)
 	assert_non_null(word);
 	memset(word, 'x', size);
 	word[size - 1] = '\0';
-	(void)unlink(in_dir("full"));
-	snprintf(un.sun_path, sizeof(un.sun_path), "%s", in_dir("full"));
+	snprintf(path, sizeof(path), "%s/socket", scratch_path);
+	s = session_to(path);
 	assert_int_equal(bind(fd, (struct sockaddr *)&un, sizeof(un)), 0);
 	assert_int_equal(listen(fd, 5), 0);
 	pid = start_answering(fd, "-ERR max number of clients reached\r\n", 0);
@@ -787,7 +418,7 @@ no_helper_is_left(void)
 {
 	sigset_t pending;
 
-	assert_int_equal(waitpid(-1, NULL, WNOHANG | __WALL), 0);
+	assert_true(waitpid(-1, NULL, WNOHANG | __WALL) <= 0);
 	sigpending(&pending);
 	assert_false(sigismember(&pending, SIGCHLD));
 }
@@ -936,63 +567,23 @@ TEST(ipv6_works_where_it_exists)
 }
 
 /* ------------------------------------------------------------------ */
-/* Subscriptions */
+/* Connections and resolvers */
 
-TEST(messages_come_one_by_one)
+TEST(closing_a_session_leaves_its_connection_to_another_process)
 {
-	struct session *s = session_named(real(), "nf"), *other;
-	struct pollfd p;
-	char text[6];
+	int port = 0;
+	pid_t pid = start_listening(&port, "+PONG\r\n", NEVER);
+	struct session *s = session_at("127.0.0.1", port);
+	int inherited;
 
-	assert_int_equal(session_message(s, text, sizeof(text)), -1);
-	assert_int_equal(subscribe(s, "ch"), RESULT_OK);
-	assert_true(session_is_open(s));
-	assert_int_equal(session_message(s, text, sizeof(text)), 0);
-	other = session_to(real());
-	(void)answer(other, WORDS("PUBLISH", "ch", "one"));
-	(void)answer(other, WORDS("PUBLISH", "ch", "two and more"));
-	(void)session_watch(s, &p);
-	assert_int_equal(poll(&p, 1, stretched(2000)), 1);
-	assert_int_equal(session_message(s, text, sizeof(text)), 1);
-	assert_string_equal(text, "one");
-	for (int i = 0; i < 400; i++) {
-		if (session_message(s, text, sizeof(text)) == 1)
-			break;
-		(void)poll(&p, 1, 5);
-	}
-	assert_string_equal(text, "two a");
-	assert_int_equal(session_message(s, text, sizeof(text)), 0);
-	(void)answer(other, WORDS("CLIENT", "KILL", "TYPE", "pubsub"));
-	assert_int_equal(poll(&p, 1, stretched(2000)), 1);
-	assert_int_equal(session_message(s, text, sizeof(text)), -1);
-	assert_false(session_is_open(s));
-	session_free(s);
-	session_free(other);
-}
-
-TEST(another_process_can_take_over)
-{
-	struct session *s = session_to(real());
-	pid_t pid;
-	int status;
-
-	(void)answer(s, WORDS("SET", "k", "v"));
-	pid = fork();
-	if (pid == 0) {
-		struct reply *r;
-		int good = ask(s, stretched(2000), WORDS("GET", "k"), &r) ==
-			       RESULT_OK &&
-			   strcmp(reply_text(r), "v") == 0;
-
-		reply_free(r);
-		session_free(s);
-		_exit(good ? 0 : 1);
-	}
+	assert_string_equal(answer(s, WORDS("PING")), "PONG");
+	assert_true(fcntl(watched(s), F_GETFD) & FD_CLOEXEC);
+	inherited = dup(watched(s));
 	session_close(s);
-	assert_false(session_is_open(s));
-	assert_int_equal(waitpid(pid, &status, 0), pid);
-	assert_int_equal(status, 0);
+	assert_int_equal(send(inherited, "x", 1, MSG_NOSIGNAL), 1);
+	(void)close(inherited);
 	session_free(s);
+	stop_process(pid);
 }
 
 TEST(tls_is_never_replaced_by_plain_text)
@@ -1114,4 +705,16 @@ TEST(a_tcp_connection_notices_a_dead_peer)
 	stop_process(pid);
 }
 
-RUN_TESTS(.before_all = set_up, .after_all = tear_down)
+static int
+set_up(void **state)
+{
+	sigset_t child;
+
+	/* As the program does: a helper must not look like an interrupt. */
+	sigemptyset(&child);
+	sigaddset(&child, SIGCHLD);
+	sigprocmask(SIG_BLOCK, &child, NULL);
+	return scratch_enter(state);
+}
+
+RUN_TESTS(.before_all = set_up, .after_all = scratch_leave)

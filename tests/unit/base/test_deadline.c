@@ -3,15 +3,12 @@
 #include "base/time/deadline.h"
 
 #include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdlib.h>
 #include <sys/timerfd.h>
 #include <time.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/time/backoff.h"
 #include "lock/expiry.h"
@@ -27,12 +24,10 @@ terms_of(int64_t ttl_ms)
 	return t;
 }
 
-static void
-the_defaults_are_those_of_the_manual(void **state)
+TEST(the_defaults_are_those_of_the_manual)
 {
 	struct terms t = terms_of(30000);
 
-	(void)state;
 	assert_int_equal(t.renew, 3000 * MS);
 	assert_int_equal(terms_of(6000).renew, 2000 * MS);
 	assert_int_equal(terms_of(60000).renew, 6000 * MS);
@@ -43,12 +38,10 @@ the_defaults_are_those_of_the_manual(void **state)
 	assert_int_equal(t.drift, 302 * MS);
 }
 
-static void
-the_default_lease_survives_20_seconds_and_grows_for_more(void **state)
+TEST(the_default_lease_survives_20_seconds_and_grows_for_more)
 {
 	struct terms t = terms_of(30000);
 
-	(void)state;
 	assert_int_equal(terms_outage(&t), 21398 * MS);
 	assert_false(terms_cover(&t, 20000));
 	assert_true(terms_cover(&t, 35000));
@@ -59,14 +52,12 @@ the_default_lease_survives_20_seconds_and_grows_for_more(void **state)
 	assert_int_equal(t.ttl, 300000 * MS);
 }
 
-static void
-the_lease_counts_from_the_send_and_ends_before_the_servers(void **state)
+TEST(the_lease_counts_from_the_send_and_ends_before_the_servers)
 {
 	struct terms t = terms_of(30000);
 	int64_t sent = 1000 * MS;
 	struct expiry c;
 
-	(void)state;
 	assert_int_equal(terms_lease_end(&t, sent), (1000 + 30000 - 302) * MS);
 	assert_int_equal(terms_term_at(&t, 30000 * MS), 24700 * MS);
 	expiry_init(&c, &t, 30000 * MS);
@@ -74,37 +65,31 @@ the_lease_counts_from_the_send_and_ends_before_the_servers(void **state)
 	assert_int_equal(expiry_term_at(&c), 24700 * MS);
 }
 
-static void
-a_command_is_not_started_once_term_would_be_due(void **state)
+TEST(a_command_is_not_started_once_term_would_be_due)
 {
 	struct terms t = terms_of(30000);
 	int64_t end = 100000 * MS;
 
-	(void)state;
 	assert_true(terms_may_start(&t, end, terms_term_at(&t, end) - 1));
 	assert_false(terms_may_start(&t, end, terms_term_at(&t, end)));
 }
 
-static void
-a_ttl_of_one_second_is_refused_and_the_next_one_fits(void **state)
+TEST(a_ttl_of_one_second_is_refused_and_the_next_one_fits)
 {
 	struct terms t = terms_of(1000);
 
-	(void)state;
 	assert_false(terms_fit(&t));
 	t = terms_of(1001);
 	assert_true(terms_fit(&t));
 	assert_int_equal(terms_smallest_ttl_ms(-1, -1), 1001);
 }
 
-static void
-the_smallest_ttl_named_is_exactly_the_smallest(void **state)
+TEST(the_smallest_ttl_named_is_exactly_the_smallest)
 {
 	static const int64_t given[][2] = { { 10000, -1 }, { 0, 5000 },
 		{ 600000, 60000 }, { -1, 1 }, { 86400000, -1 } };
 
-	(void)state;
-	for (size_t i = 0; i < sizeof(given) / sizeof(*given); i++) {
+	for (size_t i = 0; i < COUNT(given); i++) {
 		struct terms t;
 		int64_t ttl = terms_smallest_ttl_ms(given[i][0],
 		    given[i][1]);
@@ -116,13 +101,11 @@ the_smallest_ttl_named_is_exactly_the_smallest(void **state)
 	}
 }
 
-static void
-a_renewal_moves_the_deadline_forward_only(void **state)
+TEST(a_renewal_moves_the_deadline_forward_only)
 {
 	struct terms t = terms_of(30000);
 	struct expiry c;
 
-	(void)state;
 	expiry_init(&c, &t, 30000 * MS);
 	assert_true(expiry_extend(&c, 40000 * MS, 10000 * MS));
 	assert_int_equal(expiry_end(&c), 40000 * MS);
@@ -130,28 +113,24 @@ a_renewal_moves_the_deadline_forward_only(void **state)
 	assert_int_equal(expiry_end(&c), 40000 * MS);
 }
 
-static void
-nothing_revives_a_lease_once_term_was_due(void **state)
+TEST(nothing_revives_a_lease_once_term_was_due)
 {
 	struct terms t = terms_of(30000);
 	int64_t term = terms_term_at(&t, 30000 * MS);
 	struct expiry c;
 
-	(void)state;
 	expiry_init(&c, &t, 30000 * MS);
 	assert_false(expiry_extend(&c, 60000 * MS, term));
 	assert_int_equal(expiry_end(&c), 30000 * MS);
 	assert_true(expiry_extend(&c, 60000 * MS, term - 1));
 }
 
-static void
-a_lease_that_never_ends_is_never_due(void **state)
+TEST(a_lease_that_never_ends_is_never_due)
 {
 	const int64_t year = INT64_C(365) * 24 * 3600 * 1000 * MS;
 	struct terms t = terms_of(30000);
 	struct expiry c;
 
-	(void)state;
 	expiry_init(&c, &t, DEADLINE_NEVER);
 	assert_true(expiry_renew_at(&c) > 100 * year);
 	assert_true(expiry_term_at(&c) > 100 * year);
@@ -172,13 +151,11 @@ rehearsed(struct expiry *c, const struct terms *t, int64_t late,
 		    (struct expiry_cost){ .elapsed = found });
 }
 
-static void
-a_host_that_stood_still_once_changes_no_instant(void **state)
+TEST(a_host_that_stood_still_once_changes_no_instant)
 {
 	struct terms t = terms_of(30000);
 	struct expiry c;
 
-	(void)state;
 	rehearsed(&c, &t, 0, 0);
 	for (int i = 0; i < 4; i++) {
 		int64_t late = i == 0 ? 900 * MS : 0;
@@ -191,13 +168,11 @@ a_host_that_stood_still_once_changes_no_instant(void **state)
 	}
 }
 
-static void
-a_tree_that_has_grown_counts_at_once(void **state)
+TEST(a_tree_that_has_grown_counts_at_once)
 {
 	struct terms t = terms_of(30000);
 	struct expiry c;
 
-	(void)state;
 	rehearsed(&c, &t, 0, 0);
 	expiry_rehearsed(&c, 0,
 	    (struct expiry_cost){ .elapsed = 150 * MS, .used = 50 * MS });
@@ -209,14 +184,12 @@ a_tree_that_has_grown_counts_at_once(void **state)
 	assert_int_equal(expiry_kill_at(&c), (99700 - 16 * 4) * MS);
 }
 
-static void
-who_is_slow_to_stop_a_tree_begins_earlier(void **state)
+TEST(who_is_slow_to_stop_a_tree_begins_earlier)
 {
 	struct terms t = terms_of(30000);
 	struct expiry c;
 	int64_t earlier;
 
-	(void)state;
 	rehearsed(&c, &t, 10 * MS, 20 * MS);
 	earlier = 99700 * MS - expiry_kill_at(&c);
 	assert_true(earlier > 10 * 20 * MS);
@@ -227,13 +200,11 @@ who_is_slow_to_stop_a_tree_begins_earlier(void **state)
 }
 
 /* However slow the host: what is sent when it is due has its time. */
-static void
-no_renewal_is_cut_short_for_a_large_tree(void **state)
+TEST(no_renewal_is_cut_short_for_a_large_tree)
 {
 	struct terms t = terms_of(30000);
 	struct expiry c;
 
-	(void)state;
 	rehearsed(&c, &t, 100 * MS, 10000 * MS);
 	assert_true(expiry_term_at(&c) >=
 	    expiry_renew_at(&c) + 100 * MS + t.io);
@@ -242,10 +213,8 @@ no_renewal_is_cut_short_for_a_large_tree(void **state)
 	    terms_term_at(&t, 100000 * MS));
 }
 
-static void
-the_ttl_that_is_named_to_a_slow_host_is_enough(void **state)
+TEST(the_ttl_that_is_named_to_a_slow_host_is_enough)
 {
-	(void)state;
 	srandom(1);
 	for (int i = 0; i < 10000; i++) {
 		struct terms t = terms_of(1001 + random() % 60000);
@@ -264,10 +233,8 @@ the_ttl_that_is_named_to_a_slow_host_is_enough(void **state)
 	}
 }
 
-static void
-poll_never_wakes_before_the_instant_nor_overflows(void **state)
+TEST(poll_never_wakes_before_the_instant_nor_overflows)
 {
-	(void)state;
 	assert_int_equal(deadline_poll_ms(DEADLINE_NEVER, 0), -1);
 	assert_int_equal(deadline_poll_ms(5, 5), 0);
 	assert_int_equal(deadline_poll_ms(MS + 1, 0), 2);
@@ -278,10 +245,8 @@ poll_never_wakes_before_the_instant_nor_overflows(void **state)
 }
 
 /* Whatever the numbers: KILL, and what it may take, lie before the lease's end. */
-static void
-for_random_terms_the_order_of_instants_holds(void **state)
+TEST(for_random_terms_the_order_of_instants_holds)
 {
-	(void)state;
 	srandom(1);
 	for (int i = 0; i < 100000; i++) {
 		int64_t ttl = 1001 + random() % 100000000;
@@ -304,12 +269,10 @@ for_random_terms_the_order_of_instants_holds(void **state)
 	}
 }
 
-static void
-short_and_long_leases_have_their_own_defaults(void **state)
+TEST(short_and_long_leases_have_their_own_defaults)
 {
 	struct terms t = terms_of(3000);
 
-	(void)state;
 	assert_int_equal(t.ttl, 3000 * MS);
 	assert_int_equal(t.kill_after, 500 * MS);
 	assert_int_equal(t.io, 300 * MS);
@@ -331,14 +294,12 @@ fits(int64_t ttl_ms, int64_t kill_after_ms, int64_t io_ms)
 	return terms_fit(&t);
 }
 
-static void
-given_times_are_kept_and_must_fit_the_lease(void **state)
+TEST(given_times_are_kept_and_must_fit_the_lease)
 {
 	/* The lease without drift, renewal and twice the slack. */
 	const int64_t room = 30000 - 302 - 3000 - 2 * 300;
 	struct terms t;
 
-	(void)state;
 	terms_init(&t, 30000, 0, 7);
 	assert_int_equal(t.kill_after, 0);
 	assert_int_equal(t.io, 7 * MS);
@@ -350,12 +311,10 @@ given_times_are_kept_and_must_fit_the_lease(void **state)
 	assert_false(fits(30000, 0, 0));
 }
 
-static void
-a_lease_grows_only_if_the_outage_is_longer_than_it_survives(void **state)
+TEST(a_lease_grows_only_if_the_outage_is_longer_than_it_survives)
 {
 	struct terms t = terms_of(30000);
 
-	(void)state;
 	assert_false(terms_cover(&t, 21398));
 	assert_true(terms_cover(&t, 21399));
 	assert_int_equal(t.ttl, 31000 * MS);
@@ -364,24 +323,20 @@ a_lease_grows_only_if_the_outage_is_longer_than_it_survives(void **state)
 	assert_false(terms_cover(&t, 400000));
 }
 
-static void
-a_renewal_is_due_one_interval_after_the_request_was_sent(void **state)
+TEST(a_renewal_is_due_one_interval_after_the_request_was_sent)
 {
 	struct terms t = terms_of(30000);
 	struct expiry c;
 
-	(void)state;
 	expiry_init(&c, &t, terms_lease_end(&t, 500 * MS));
 	assert_int_equal(expiry_renew_at(&c), 3500 * MS);
 }
 
-static void
-only_renewals_that_move_the_deadline_are_counted(void **state)
+TEST(only_renewals_that_move_the_deadline_are_counted)
 {
 	struct terms t = terms_of(30000);
 	struct expiry c = { .advisory = true, .extended = 9 };
 
-	(void)state;
 	expiry_init(&c, &t, 30000 * MS);
 	assert_false(c.advisory);
 	assert_true(expiry_extend(&c, 30000 * MS, 0));
@@ -393,14 +348,12 @@ only_renewals_that_move_the_deadline_are_counted(void **state)
 	assert_int_equal(expiry_end(&c), 50000 * MS);
 }
 
-static void
-an_advisory_lease_ends_but_its_command_is_not_stopped(void **state)
+TEST(an_advisory_lease_ends_but_its_command_is_not_stopped)
 {
 	const int64_t century = INT64_C(36500) * 24 * 3600 * 1000 * MS;
 	struct terms t = terms_of(30000);
 	struct expiry c;
 
-	(void)state;
 	expiry_init(&c, &t, 30000 * MS);
 	assert_int_equal(expiry_dead_at(&c), 30000 * MS);
 	c.advisory = true;
@@ -410,8 +363,7 @@ an_advisory_lease_ends_but_its_command_is_not_stopped(void **state)
 	assert_true(expiry_kill_at(&c) > century);
 }
 
-static void
-the_median_of_three_rehearsals_decides_when_to_stop(void **state)
+TEST(the_median_of_three_rehearsals_decides_when_to_stop)
 {
 	static const struct {
 		int64_t ms, median_ms;
@@ -426,10 +378,9 @@ the_median_of_three_rehearsals_decides_when_to_stop(void **state)
 	struct terms t = terms_of(30000);
 	struct expiry late, slow;
 
-	(void)state;
 	rehearsed(&late, &t, 0, 0);
 	rehearsed(&slow, &t, 0, 0);
-	for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++) {
+	for (size_t i = 0; i < COUNT(steps); i++) {
 		const struct expiry_cost none = { 0 };
 		const struct expiry_cost walk = { .elapsed =
 							steps[i].ms * MS };
@@ -446,14 +397,12 @@ the_median_of_three_rehearsals_decides_when_to_stop(void **state)
 /* What a lease of 30 s has left for stopping after a renewal has failed. */
 #define SPARE_MS 24098
 
-static void
-the_latest_of_three_wake_ups_is_reserved_for_the_renewal(void **state)
+TEST(the_latest_of_three_wake_ups_is_reserved_for_the_renewal)
 {
 	const struct expiry_cost huge = { .elapsed = 10000 * MS };
 	struct terms t = terms_of(30000);
 	struct expiry c;
 
-	(void)state;
 	rehearsed(&c, &t, 0, huge.elapsed);
 	for (int i = 0; i < 4; i++) {
 		int64_t reserved_ms = i < 3 ? 4 * 100 : 0;
@@ -464,13 +413,11 @@ the_latest_of_three_wake_ups_is_reserved_for_the_renewal(void **state)
 	}
 }
 
-static void
-a_longer_ttl_is_named_as_soon_as_stopping_does_not_fit(void **state)
+TEST(a_longer_ttl_is_named_as_soon_as_stopping_does_not_fit)
 {
 	struct terms t = terms_of(30000);
 	struct expiry c;
 
-	(void)state;
 	rehearsed(&c, &t, 0, SPARE_MS * MS / 16);
 	assert_int_equal(expiry_needs_ttl_ms(&c), 0);
 	rehearsed(&c, &t, 0, SPARE_MS * MS / 16 + 1);
@@ -491,15 +438,13 @@ clock_ns(clockid_t clock)
 	return (int64_t)now.tv_sec * 1000 * MS + now.tv_nsec;
 }
 
-static void
-instants_are_nanoseconds_since_the_boot(void **state)
+TEST(instants_are_nanoseconds_since_the_boot)
 {
 	int64_t before = clock_ns(CLOCK_BOOTTIME), now = deadline_now();
 	int64_t at_once = deadline_after_ms(0),
 		later = deadline_after_ms(60000);
 	int64_t after = clock_ns(CLOCK_BOOTTIME);
 
-	(void)state;
 	assert_true(before <= now && now <= at_once && at_once <= after);
 	assert_true(
 	    before <= later - 60000 * MS && later - 60000 * MS <= after);
@@ -508,12 +453,10 @@ instants_are_nanoseconds_since_the_boot(void **state)
 	assert_int_equal(deadline_poll_ms(9 * MS, 2 * MS), 7);
 }
 
-static void
-the_wall_clock_is_in_microseconds(void **state)
+TEST(the_wall_clock_is_in_microseconds)
 {
 	bool is_between = false;
 
-	(void)state;
 	/* The clock may be set during an attempt. */
 	for (int attempt = 0; attempt < 3 && !is_between; attempt++) {
 		int64_t before = clock_ns(CLOCK_REALTIME) / 1000;
@@ -525,14 +468,12 @@ the_wall_clock_is_in_microseconds(void **state)
 	assert_true(is_between);
 }
 
-static void
-an_interrupt_comes_before_a_descriptor_that_is_ready(void **state)
+TEST(an_interrupt_comes_before_a_descriptor_that_is_ready)
 {
 	int idle[2], ready[2];
 	struct pollfd fds[2];
 	int64_t until = deadline_after_ms(5);
 
-	(void)state;
 	assert_int_equal(pipe(idle), 0);
 	assert_int_equal(pipe(ready), 0);
 	assert_int_equal(write(ready[1], "x", 1), 1);
@@ -550,16 +491,14 @@ an_interrupt_comes_before_a_descriptor_that_is_ready(void **state)
 	}
 }
 
-static void
-a_timer_fires_at_its_instant_at_once_or_never(void **state)
+TEST(a_timer_fires_at_its_instant_at_once_or_never)
 {
 	struct pollfd timer = { .fd = timerfd_create(CLOCK_BOOTTIME, 0),
 		.events = POLLIN };
 	const int64_t instants[] = { deadline_after_ms(20), 0, -1 };
 	struct itimerspec left;
 
-	(void)state;
-	for (size_t i = 0; i < sizeof(instants) / sizeof(*instants); i++) {
+	for (size_t i = 0; i < COUNT(instants); i++) {
 		deadline_arm(timer.fd, instants[i]);
 		assert_int_equal(poll(&timer, 1, 30000), 1);
 		assert_true(deadline_now() >= instants[i]);
@@ -571,72 +510,16 @@ a_timer_fires_at_its_instant_at_once_or_never(void **state)
 	close(timer.fd);
 }
 
-static void
-retries_double_their_delay_up_to_a_limit_until_a_success(void **state)
+TEST(retries_double_their_delay_up_to_a_limit_until_a_success)
 {
 	static const int64_t delays[] = { 3, 6, 12, 20, 20 };
 	struct backoff backoff = backoff_start(3, 20);
 
-	(void)state;
 	for (int round = 0; round < 2; round++) {
-		for (size_t i = 0; i < sizeof(delays) / sizeof(*delays); i++)
+		for (size_t i = 0; i < COUNT(delays); i++)
 			assert_int_equal(backoff_next(&backoff), delays[i]);
 		backoff_reset(&backoff);
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_defaults_are_those_of_the_manual),
-		cmocka_unit_test(
-		    the_default_lease_survives_20_seconds_and_grows_for_more),
-		cmocka_unit_test(
-		    the_lease_counts_from_the_send_and_ends_before_the_servers),
-		cmocka_unit_test(
-		    a_command_is_not_started_once_term_would_be_due),
-		cmocka_unit_test(a_lease_that_never_ends_is_never_due),
-		cmocka_unit_test(
-		    a_ttl_of_one_second_is_refused_and_the_next_one_fits),
-		cmocka_unit_test(
-		    the_smallest_ttl_named_is_exactly_the_smallest),
-		cmocka_unit_test(a_renewal_moves_the_deadline_forward_only),
-		cmocka_unit_test(nothing_revives_a_lease_once_term_was_due),
-		cmocka_unit_test(
-		    a_host_that_stood_still_once_changes_no_instant),
-		cmocka_unit_test(a_tree_that_has_grown_counts_at_once),
-		cmocka_unit_test(who_is_slow_to_stop_a_tree_begins_earlier),
-		cmocka_unit_test(no_renewal_is_cut_short_for_a_large_tree),
-		cmocka_unit_test(
-		    the_ttl_that_is_named_to_a_slow_host_is_enough),
-		cmocka_unit_test(
-		    poll_never_wakes_before_the_instant_nor_overflows),
-		cmocka_unit_test(for_random_terms_the_order_of_instants_holds),
-		cmocka_unit_test(short_and_long_leases_have_their_own_defaults),
-		cmocka_unit_test(given_times_are_kept_and_must_fit_the_lease),
-		cmocka_unit_test(
-		    a_lease_grows_only_if_the_outage_is_longer_than_it_survives),
-		cmocka_unit_test(
-		    a_renewal_is_due_one_interval_after_the_request_was_sent),
-		cmocka_unit_test(
-		    only_renewals_that_move_the_deadline_are_counted),
-		cmocka_unit_test(
-		    an_advisory_lease_ends_but_its_command_is_not_stopped),
-		cmocka_unit_test(
-		    the_median_of_three_rehearsals_decides_when_to_stop),
-		cmocka_unit_test(
-		    the_latest_of_three_wake_ups_is_reserved_for_the_renewal),
-		cmocka_unit_test(
-		    a_longer_ttl_is_named_as_soon_as_stopping_does_not_fit),
-		cmocka_unit_test(instants_are_nanoseconds_since_the_boot),
-		cmocka_unit_test(the_wall_clock_is_in_microseconds),
-		cmocka_unit_test(
-		    an_interrupt_comes_before_a_descriptor_that_is_ready),
-		cmocka_unit_test(a_timer_fires_at_its_instant_at_once_or_never),
-		cmocka_unit_test(
-		    retries_double_their_delay_up_to_a_limit_until_a_success),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -79,7 +79,7 @@ TEST(durations_are_read_as_people_write_them)
 	};
 	int64_t ms;
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		ms = -1;
 		if (duration_parse(rows[i].text, &ms) != DURATION_OK ||
 		    ms != rows[i].ms)
@@ -95,7 +95,7 @@ TEST(more_than_nothing_never_becomes_nothing)
 		"1ms", "0.0009" };
 	int64_t ms;
 
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+	for (size_t i = 0; i < COUNT(texts); i++) {
 		ms = -1;
 		assert_int_equal(duration_parse(texts[i], &ms), DURATION_OK);
 		assert_int_equal(ms, 1);
@@ -112,7 +112,7 @@ TEST(what_is_no_duration_is_refused)
 		"1m1min", "1min1m", "1d1w", "5\xc2\xb5s", "1s ", "1s\n", "1s-1ms", "100000d4167d0h" };
 	int64_t ms;
 
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+	for (size_t i = 0; i < COUNT(texts); i++) {
 		ms = 4711;
 		if (duration_parse(texts[i], &ms) != DURATION_SYNTAX ||
 		    ms != 4711)
@@ -129,7 +129,7 @@ TEST(too_long_a_duration_is_out_of_range_not_something_else)
 		"104166d16h1ms", "104167d1ms", "213503982335d" };
 	int64_t ms;
 
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+	for (size_t i = 0; i < COUNT(texts); i++) {
 		ms = 4711;
 		if (duration_parse(texts[i], &ms) != DURATION_RANGE ||
 		    ms != 4711)
@@ -171,7 +171,7 @@ TEST(durations_are_written_with_two_units_at_most)
 	};
 	char text[24];
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
+	for (size_t i = 0; i < COUNT(rows); i++)
 		assert_string_equal(
 		    duration_format(text, sizeof(text), rows[i].ms),
 		    rows[i].text);

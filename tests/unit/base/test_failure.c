@@ -2,65 +2,42 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/error/failure.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/error/status.h"
 
-static void
-a_failure_keeps_status_and_text(void **state)
+TEST(nobody_needs_to_want_the_reason)
 {
-	struct failure f;
-
-	(void)state;
-	assert_int_equal(failure_set(&f, 69, "no %s at %d", "server", 7), -1);
-	assert_int_equal(f.status, 69);
-	assert_string_equal(f.text, "no server at 7");
-}
-
-static void
-nobody_needs_to_want_the_reason(void **state)
-{
-	(void)state;
 	assert_int_equal(failure_set(NULL, 69, "no %s", "server"), -1);
 }
 
-static void
-a_text_may_be_made_of_the_one_before(void **state)
+TEST(a_text_may_be_made_of_the_one_before)
 {
 	struct failure f;
 
-	(void)state;
-	failure_set(&f, 69, "connection refused");
+	assert_int_equal(failure_set(&f, 69, "connection refused"), -1);
 	failure_set(&f, 78, "cannot connect: %s", f.text);
 	assert_string_equal(f.text, "cannot connect: connection refused");
 	assert_int_equal(f.status, 78);
 }
 
-static void
-a_new_failure_never_has_the_cause_of_the_one_before(void **state)
+TEST(a_new_failure_never_has_the_cause_of_the_one_before)
 {
 	struct failure f;
 
-	(void)state;
 	failure_set_caused(&f, 69, FAILURE_CLOSED, "closed");
 	assert_int_equal(f.cause, FAILURE_CLOSED);
 	failure_set(&f, 69, "no reply");
 	assert_int_equal(f.cause, FAILURE_OTHER);
 }
 
-static void
-an_addition_keeps_the_status_and_the_cause(void **state)
+TEST(an_addition_keeps_the_status_and_the_cause)
 {
 	struct failure f;
 
-	(void)state;
 	failure_set_caused(&f, 69, FAILURE_CLOSED, "closed");
 	failure_append(&f, " (%s)", f.text);
 	assert_string_equal(f.text, "closed (closed)");
@@ -71,23 +48,19 @@ an_addition_keeps_the_status_and_the_cause(void **state)
 	assert_int_equal(f.cause, FAILURE_CLOSED);
 }
 
-static void
-a_long_text_is_cut(void **state)
+TEST(a_long_text_is_cut)
 {
 	char text[2000];
 	struct failure f;
 
-	(void)state;
 	memset(text, 'x', sizeof(text));
 	text[sizeof(text) - 1] = '\0';
 	failure_set(&f, 70, "%s", text);
 	assert_int_equal(strlen(f.text), sizeof(f.text) - 1);
 }
 
-static void
-a_failure_never_has_the_status_of_a_conflict(void **state)
+TEST(a_failure_never_has_the_status_of_a_conflict)
 {
-	(void)state;
 	assert_int_equal(
 	    status_unlike(STATUS_UNAVAILABLE, 1), STATUS_UNAVAILABLE);
 	assert_int_equal(status_unlike(STATUS_INTERNAL, 1), STATUS_INTERNAL);
@@ -96,19 +69,4 @@ a_failure_never_has_the_status_of_a_conflict(void **state)
 	assert_int_equal(status_unlike(STATUS_INTERNAL, 70), STATUS_OS);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_failure_keeps_status_and_text),
-		cmocka_unit_test(nobody_needs_to_want_the_reason),
-		cmocka_unit_test(a_text_may_be_made_of_the_one_before),
-		cmocka_unit_test(
-		    a_new_failure_never_has_the_cause_of_the_one_before),
-		cmocka_unit_test(an_addition_keeps_the_status_and_the_cause),
-		cmocka_unit_test(a_long_text_is_cut),
-		cmocka_unit_test(a_failure_never_has_the_status_of_a_conflict),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -2,24 +2,18 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/text/json.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/text/text.h"
 
-static void
-objects_and_arrays_have_commas_where_they_belong(void **state)
+TEST(objects_and_arrays_have_commas_where_they_belong)
 {
 	struct text out = { 0 };
 	struct json j = { .out = &out };
 
-	(void)state;
 	json_open(&j, NULL, '[');
 	json_open(&j, NULL, '{');
 	json_text(&j, "a", "x", 1);
@@ -50,10 +44,8 @@ check_text(const char *bytes, size_t len, const char *want)
 	text_free(&out);
 }
 
-static void
-text_from_outside_becomes_valid_and_harmless(void **state)
+TEST(text_from_outside_becomes_valid_and_harmless)
 {
-	(void)state;
 	check_text("a\"\\\n", 4, "\"a\\\"\\\\\\u000a\"");
 	check_text("\x1b\x7f", 2, "\"\\u001b\\u007f\"");
 	check_text("\xc2\x9b", 2, "\"\\u009b\"");
@@ -64,25 +56,21 @@ text_from_outside_becomes_valid_and_harmless(void **state)
 	check_text("\xe2\x82", 2, "\"\xef\xbf\xbd\xef\xbf\xbd\"");
 }
 
-static void
-what_is_no_utf8_is_there_in_hex(void **state)
+TEST(what_is_no_utf8_is_there_in_hex)
 {
 	struct text out = { 0 };
 	struct json j = { .out = &out };
 
-	(void)state;
 	json_hex(&j, NULL, "a\xff", 2);
 	json_hex(&j, NULL, "abc", 3);
 	assert_string_equal(text_string(&out), "\"61ff\",null");
 	text_free(&out);
 }
 
-static void
-times_are_rfc_3339_in_utc(void **state)
+TEST(times_are_rfc_3339_in_utc)
 {
 	char text[64];
 
-	(void)state;
 	assert_string_equal(json_time_text(text, sizeof(text), 0),
 	    "1970-01-01T00:00:00.000Z");
 	assert_string_equal(json_time_text(text, sizeof(text), 1795254095042),
@@ -92,13 +80,11 @@ times_are_rfc_3339_in_utc(void **state)
 	json_time_text(text, sizeof(text), (INT64_C(1) << 53) - 1);
 }
 
-static void
-zero_and_false_are_values_and_what_is_missing_is_null(void **state)
+TEST(zero_and_false_are_values_and_what_is_missing_is_null)
 {
 	struct text out = { 0 };
 	struct json j = { .out = &out };
 
-	(void)state;
 	json_number(&j, NULL, 0);
 	json_bool(&j, NULL, false);
 	json_text(&j, NULL, "x", 0);
@@ -144,10 +130,8 @@ check_object(const char *text, const char *want)
 		assert_string_equal(all, want);
 }
 
-static void
-members_are_read_by_their_key_and_their_type(void **state)
+TEST(members_are_read_by_their_key_and_their_type)
 {
-	(void)state;
 	check_object("{\"p\":\"c\",\"n\":1,\"s\":\"b\"}", "1|b|c");
 	check_object(" \t{\r\n\"n\" : true , \"s\" : \"\" }\n", "true||");
 	check_object("{\"nn\":1,\"\":2,\"S\":\"x\"}", "||");
@@ -156,12 +140,10 @@ members_are_read_by_their_key_and_their_type(void **state)
 	check_object("{\"n\":0.5e3}", "0.5e3||");
 }
 
-static void
-a_long_value_is_dropped_and_only_prose_is_truncated(void **state)
+TEST(a_long_value_is_dropped_and_only_prose_is_truncated)
 {
 	static char text[5000];
 
-	(void)state;
 	check_object("{\"n\":12345,\"s\":\"1234567\",\"p\":\"12345\"}",
 	    "12345|1234567|12345");
 	check_object(
@@ -188,10 +170,8 @@ check_string(const char *escaped, const char *want)
 
 #define REPLACEMENT "\xef\xbf\xbd"
 
-static void
-escapes_are_decoded_and_lone_surrogates_are_replaced(void **state)
+TEST(escapes_are_decoded_and_lone_surrogates_are_replaced)
 {
-	(void)state;
 	check_string("\\b\\f\\n\\r\\t", "\b\f\n\r\t");
 	check_string("\\\"\\\\\\/", "\"\\/");
 	check_string("\\u00411", "A1");
@@ -207,8 +187,7 @@ escapes_are_decoded_and_lone_surrogates_are_replaced(void **state)
 	check_string("\\n0041", "\n0041");
 }
 
-static void
-what_is_not_one_flat_object_is_refused(void **state)
+TEST(what_is_not_one_flat_object_is_refused)
 {
 	static const char *const texts[] = { "", "{}", "[\"n\":1}", "{n:1}",
 		"{\"n\"=1}", "{\"n\":}", "{\"n\":1", "{\"n\":1]", "{\"n\":1,}",
@@ -216,29 +195,8 @@ what_is_not_one_flat_object_is_refused(void **state)
 		"{\"n\":{\"n\":1}}", "{\"s\":\"a}", "{\"s\":\"a\\", "{\"s",
 		"{n\":1}" };
 
-	(void)state;
-	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
+	for (size_t i = 0; i < COUNT(texts); i++)
 		check_object(texts[i], NULL);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    objects_and_arrays_have_commas_where_they_belong),
-		cmocka_unit_test(text_from_outside_becomes_valid_and_harmless),
-		cmocka_unit_test(what_is_no_utf8_is_there_in_hex),
-		cmocka_unit_test(times_are_rfc_3339_in_utc),
-		cmocka_unit_test(
-		    zero_and_false_are_values_and_what_is_missing_is_null),
-		cmocka_unit_test(members_are_read_by_their_key_and_their_type),
-		cmocka_unit_test(
-		    a_long_value_is_dropped_and_only_prose_is_truncated),
-		cmocka_unit_test(
-		    escapes_are_decoded_and_lone_surrogates_are_replaced),
-		cmocka_unit_test(what_is_not_one_flat_object_is_refused),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

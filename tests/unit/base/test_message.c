@@ -5,11 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,29 +17,21 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <termios.h>
-#include <time.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/text/json.h"
 #include "base/owner.h"
 #include "base/syslog.h"
 #include "base/text/utf8.h"
+#include "base/time/deadline.h"
 
 /* ------------------------------------------------------------------ */
 /* Lines on stderr, which is a pipe meanwhile. */
 
 static int saved_stderr;
 static int pipe_fd[2];
-
-/* What cmocka has for it is called something else in each edition. */
-static void
-is_between(long long value, long long least, long long most)
-{
-	if (value < least || value > most)
-		fail_msg("%lld is not from %lld to %lld", value, least, most);
-}
 
 static int
 take_stderr(void **state)
@@ -82,21 +70,19 @@ printed(void)
 	return text;
 }
 
-static void
-a_line_names_netflock_and_the_lock(void **state)
+TEST(a_line_names_netflock_and_the_lock)
 {
-	(void)state;
+	errno = ENOTTY;
 	message_error("backup", "cannot connect to '%s'", "db1:6379");
+	assert_int_equal(errno, ENOTTY);
 	assert_string_equal(
 	    printed(), "netflock: backup: cannot connect to 'db1:6379'\n");
 	message_always(NULL, "unknown option '%s'", "-z");
 	assert_string_equal(printed(), "netflock: unknown option '-z'\n");
 }
 
-static void
-quiet_and_verbose_decide_what_is_said(void **state)
+TEST(quiet_and_verbose_decide_what_is_said)
 {
-	(void)state;
 	assert_false(message_verbose());
 	message_note("x", "note");
 	assert_string_equal(printed(), "");
@@ -114,22 +100,18 @@ quiet_and_verbose_decide_what_is_said(void **state)
 	assert_string_equal(printed(), "netflock: x: always\n");
 }
 
-static void
-names_and_texts_are_escaped_into_one_line(void **state)
+TEST(names_and_texts_are_escaped_into_one_line)
 {
-	(void)state;
 	message_error("a\nb", "held by \x1b[2J%s", "\xe2\x80\xaexyz\\");
 	assert_string_equal(printed(),
 	    "netflock: a\\x0ab: held by \\x1b[2J\\xe2\\x80\\xaexyz\\\\\n");
 }
 
-static void
-a_very_long_line_is_cut_but_ends_with_a_newline(void **state)
+TEST(a_very_long_line_is_cut_but_ends_with_a_newline)
 {
 	char text[10000];
 	const char *line;
 
-	(void)state;
 	memset(text, '\x1b', sizeof(text));
 	text[sizeof(text) - 1] = '\0';
 	message_error(text, "%s", text);
@@ -140,30 +122,16 @@ a_very_long_line_is_cut_but_ends_with_a_newline(void **state)
 	assert_ptr_equal(strchr(line, '\n'), line + strlen(line) - 1);
 }
 
-static void
-errno_survives_a_message(void **state)
+TEST(a_reader_that_went_away_raises_no_signal)
 {
-	(void)state;
-	errno = ENOTTY;
-	message_error(NULL, "x");
-	assert_int_equal(errno, ENOTTY);
-	assert_string_equal(printed(), "netflock: x\n");
-}
-
-static void
-a_reader_that_went_away_raises_no_signal(void **state)
-{
-	(void)state;
 	signal(SIGPIPE, SIG_DFL); /* or we die here */
 	close(pipe_fd[0]);
 	pipe_fd[0] = -1;
 	message_error("x", "nobody reads this");
 }
 
-static void
-a_closed_stderr_is_no_error(void **state)
+TEST(a_closed_stderr_is_no_error)
 {
-	(void)state;
 	close(STDERR_FILENO);
 	message_error("x", "nobody reads this");
 	assert_string_equal(printed(), "");
@@ -172,12 +140,10 @@ a_closed_stderr_is_no_error(void **state)
 /* ------------------------------------------------------------------ */
 /* JSON, and the system log. */
 
-static void
-a_message_can_be_an_object_on_one_line(void **state)
+TEST(a_message_can_be_an_object_on_one_line)
 {
 	const char *text;
 
-	(void)state;
 	message_form(true, false);
 	message_say(MESSAGE_WARNING, "a\"b", "one\ntwo %d", 3);
 	message_error(NULL, "it");
@@ -195,15 +161,13 @@ a_message_can_be_an_object_on_one_line(void **state)
 	assert_non_null(strstr(text, ",\"name\":null,\"message\":\"it\","));
 }
 
-static void
-an_object_that_would_be_too_long_has_a_shorter_text(void **state)
+TEST(an_object_that_would_be_too_long_has_a_shorter_text)
 {
 	char name[513], what[3000];
 	struct owner owner;
 	struct message_facts facts = { &owner, 1, 2, 3, 4 };
 	const char *text;
 
-	(void)state;
 	memset(name, 1, sizeof(name) - 1);
 	memset(what, 2, sizeof(what) - 1);
 	name[sizeof(name) - 1] = what[sizeof(what) - 1] = '\0';
@@ -212,25 +176,23 @@ an_object_that_would_be_too_long_has_a_shorter_text(void **state)
 	message_form(true, false);
 	message_error(name, "%s", what);
 	text = printed();
-	is_between((long long)strlen(text), 3200, 4096);
+	assert_int_in_range(strlen(text), 3200, 4096);
 	assert_non_null(strstr(text, "\"fence\":null,\"text\":\"\\u0002"));
 	assert_string_equal(text + strlen(text) - 9, "\\u0002\"}\n");
 	/* Who it is goes only when no room is left for the text. */
 	message_tell(MESSAGE_BUSY, "x", &facts, "%s", what);
 	text = printed();
-	is_between((long long)strlen(text), 1600, 4096);
+	assert_int_in_range(strlen(text), 1600, 4096);
 	assert_non_null(strstr(text, "\\u0003\",\"reason\":null}"));
 	message_tell(MESSAGE_BUSY, name, &facts, "%s", what);
 	text = printed();
-	is_between((long long)strlen(text), 3200, 4096);
+	assert_int_in_range(strlen(text), 3200, 4096);
 	assert_non_null(strstr(text, "\"holder\":null"));
 	message_form(false, false);
 }
 
-static void
-notes_and_quiet_hold_for_every_kind(void **state)
+TEST(notes_and_quiet_hold_for_every_kind)
 {
-	(void)state;
 	message_say(MESSAGE_NOTE, "x", "not said");
 	message_level(MESSAGE_QUIET);
 	message_say(MESSAGE_BUSY, "x", "not said");
@@ -240,10 +202,8 @@ notes_and_quiet_hold_for_every_kind(void **state)
 	assert_string_equal(printed(), "");
 }
 
-static void
-nothing_is_drawn_where_there_is_no_terminal(void **state)
+TEST(nothing_is_drawn_where_there_is_no_terminal)
 {
-	(void)state;
 	assert_false(message_live("waiting"));
 	message_erase_live();
 	assert_string_equal(printed(), "");
@@ -310,31 +270,25 @@ say_a_long_line(void)
 	message_error(NULL, "%s", text);
 }
 
-static void
-a_terminal_that_takes_half_a_line_is_not_waited_for(void **state)
+TEST(a_terminal_that_takes_half_a_line_is_not_waited_for)
 {
-	(void)state;
 	in_a_full_terminal(true, say_a_long_line);
 }
 
 static void
 draw_at_once(void)
 {
-	struct timespec begin, end;
+	int64_t began;
 
-	clock_gettime(CLOCK_MONOTONIC, &begin);
+	began = deadline_now();
 	if (!message_live("waiting"))
 		_exit(1);
-	clock_gettime(CLOCK_MONOTONIC, &end);
-	if ((end.tv_sec - begin.tv_sec) * 1000 +
-		(end.tv_nsec - begin.tv_nsec) / 1000000 >= 500)
+	if ((deadline_now() - began) / DEADLINE_MS >= 500)
 		_exit(2);
 }
 
-static void
-to_draw_a_full_terminal_is_not_waited_for(void **state)
+TEST(to_draw_a_full_terminal_is_not_waited_for)
 {
-	(void)state;
 	in_a_full_terminal(false, draw_at_once);
 }
 
@@ -351,13 +305,11 @@ logger(const char *path)
 	return fd;
 }
 
-static void
-the_system_log_gets_priority_and_tag(void **state)
+TEST(the_system_log_gets_priority_and_tag)
 {
 	char path[64], line[256] = "", want[64];
 	int fd;
 
-	(void)state;
 	snprintf(path, sizeof(path), "/tmp/test_message.%d", (int)getpid());
 	assert_false(syslog_send(path, 3, "nobody"));
 	fd = logger(path);
@@ -370,25 +322,20 @@ the_system_log_gets_priority_and_tag(void **state)
 	unlink(path);
 }
 
-static void
-a_logger_that_takes_nothing_costs_a_second_once(void **state)
+TEST(a_logger_that_takes_nothing_costs_a_second_once)
 {
-	struct timespec begin, end;
+	int64_t began;
 	char path[64];
 	int fd;
 
-	(void)state;
 	snprintf(path, sizeof(path), "/tmp/test_message.%d", (int)getpid());
 	fd = logger(path);
-	clock_gettime(CLOCK_MONOTONIC, &begin);
+	began = deadline_now();
 	while (syslog_send(path, 4, "it"))
 		;
 	for (int i = 0; i < 20; i++)
 		assert_false(syslog_send(path, 4, "it"));
-	clock_gettime(CLOCK_MONOTONIC, &end);
-	is_between(end.tv_sec - begin.tv_sec, 0, 9);
-	assert_true((end.tv_sec - begin.tv_sec) * 1000 +
-		(end.tv_nsec - begin.tv_nsec) / 1000000 >= 900);
+	assert_int_in_range((deadline_now() - began) / DEADLINE_MS, 900, 9999);
 	/* Read again: taken again. */
 	while (recv(fd, path, 1, 0) > 0)
 		;
@@ -451,10 +398,8 @@ check_event(const struct event_row *row, enum message_level level)
 		fail_msg("event %d at level %d", row->event, level);
 }
 
-static void
-each_event_has_its_word_its_grade_and_its_verbosity(void **state)
+TEST(each_event_has_its_word_its_grade_and_its_verbosity)
 {
-	(void)state;
 	assert_false(message_is_json());
 	message_form(true, false);
 	assert_true(message_is_json());
@@ -462,7 +407,7 @@ each_event_has_its_word_its_grade_and_its_verbosity(void **state)
 	for (enum message_level level = MESSAGE_QUIET; level <= MESSAGE_VERBOSE;
 	     level++) {
 		message_level(level);
-		for (size_t i = 0; i < sizeof(event_rows) / sizeof(*event_rows);
+		for (size_t i = 0; i < COUNT(event_rows);
 		     i++)
 			check_event(&event_rows[i], level);
 		assert_int_equal(message_verbose(), level == MESSAGE_VERBOSE);
@@ -478,15 +423,13 @@ each_event_has_its_word_its_grade_and_its_verbosity(void **state)
 	message_form(false, false);
 }
 
-static void
-each_fact_is_in_its_own_field(void **state)
+TEST(each_fact_is_in_its_own_field)
 {
 	const struct message_facts facts = {
 		.waited_ms = 1, .held_ms = 2, .fence = 3, .status = 4
 	};
 	char want[200];
 
-	(void)state;
 	message_form(true, false);
 	message_tell(MESSAGE_ENDED, "x", &facts, "not shown");
 	message_tell(MESSAGE_BUSY, "x", &facts, "it");
@@ -499,12 +442,10 @@ each_fact_is_in_its_own_field(void **state)
 	assert_string_equal(strstr(printed(), "\"pid\""), want);
 }
 
-static void
-a_line_has_the_name_of_the_program_and_the_error_of_the_caller(void **state)
+TEST(a_line_has_the_name_of_the_program_and_the_error_of_the_caller)
 {
 	char name[514] = "";
 
-	(void)state;
 	message_program("flock");
 	errno = ENOENT;
 	message_error("x", "%m");
@@ -523,12 +464,10 @@ take_errors(void *arg, enum message_event event, const char *line)
 	return event == MESSAGE_ERROR;
 }
 
-static void
-a_diverted_message_is_text_and_does_not_reach_stderr(void **state)
+TEST(a_diverted_message_is_text_and_does_not_reach_stderr)
 {
 	char offered[64] = "";
 
-	(void)state;
 	message_divert(take_errors, offered);
 	message_form(true, false);
 	errno = ENOTTY;
@@ -557,14 +496,12 @@ fitting(char line[static MESSAGE_LINE], const char *data, size_t len)
 	return len;
 }
 
-static void
-output_follows_the_name_of_its_job_as_far_as_it_fits(void **state)
+TEST(output_follows_the_name_of_its_job_as_far_as_it_fits)
 {
 	const size_t room = MESSAGE_LINE - sizeof("job: ");
 	char line[MESSAGE_LINE], data[2 * MESSAGE_LINE];
 	size_t len = 2;
 
-	(void)state;
 	assert_int_equal(
 	    message_format_output(line, "a\n", "\x1b\\x", &len), 9);
 	assert_string_equal(line, "a\\x0a: \x1b\\");
@@ -581,8 +518,7 @@ output_follows_the_name_of_its_job_as_far_as_it_fits(void **state)
 	assert_int_equal(fitting(line, data, sizeof(data)), room);
 }
 
-static void
-output_as_json_reports_the_part_that_its_event_has(void **state)
+TEST(output_as_json_reports_the_part_that_its_event_has)
 {
 	char line[MESSAGE_LINE], data[3 * 1001], text[sizeof(data)], event[16];
 	const struct json_member members[] = {
@@ -598,7 +534,6 @@ output_as_json_reports_the_part_that_its_event_has(void **state)
 	};
 	size_t len;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(data); i += 3)
 		memcpy(data + i, "\xe2\x82\xac", 3);
 	message_form(true, false);
@@ -607,7 +542,7 @@ output_as_json_reports_the_part_that_its_event_has(void **state)
 	message_form(false, false);
 	assert_true(json_read_object(line, members));
 	assert_string_equal(event, "output");
-	is_between((long long)len, 900, 2000);
+	assert_int_in_range(len, 900, 2000);
 	assert_int_equal(strlen(text), len);
 	assert_memory_equal(text, data, len);
 }
@@ -615,13 +550,11 @@ output_as_json_reports_the_part_that_its_event_has(void **state)
 /* ------------------------------------------------------------------ */
 /* A stderr that is full. */
 
-static void
-many_lines_that_nobody_takes_cost_one_second_together(void **state)
+TEST(many_lines_that_nobody_takes_cost_one_second_together)
 {
 	char junk[4096] = { 0 };
-	struct timespec begin, end;
+	int64_t began;
 
-	(void)state;
 	assert_false(message_blocked());
 	assert_int_equal(fcntl(STDERR_FILENO, F_SETFL, O_NONBLOCK), 0);
 	while (write(STDERR_FILENO, junk, sizeof(junk)) > 0)
@@ -631,12 +564,10 @@ many_lines_that_nobody_takes_cost_one_second_together(void **state)
 	message_form(false, true);
 	assert_false(message_blocked());
 	message_form(false, false);
-	clock_gettime(CLOCK_MONOTONIC, &begin);
+	began = deadline_now();
 	for (int i = 0; i < 40; i++)
 		message_error("x", "nobody reads this");
-	clock_gettime(CLOCK_MONOTONIC, &end);
-	is_between((end.tv_sec - begin.tv_sec) * 1000 +
-		(end.tv_nsec - begin.tv_nsec) / 1000000, 900, 30000);
+	assert_int_in_range((deadline_now() - began) / DEADLINE_MS, 900, 30000);
 	while (read(pipe_fd[0], junk, sizeof(junk)) > 0)
 		;
 	message_error("x", "but this");
@@ -652,13 +583,11 @@ assert_succeeds(pid_t child)
 	assert_int_equal(wstatus, 0);
 }
 
-static void
-a_file_at_its_size_limit_raises_no_signal_and_blocks_none(void **state)
+TEST(a_file_at_its_size_limit_raises_no_signal_and_blocks_none)
 {
 	FILE *file = tmpfile();
 	pid_t child = fork();
 
-	(void)state;
 	if (child == 0) {
 		sigset_t mask;
 
@@ -675,13 +604,11 @@ a_file_at_its_size_limit_raises_no_signal_and_blocks_none(void **state)
 	assert_succeeds(child);
 }
 
-static void
-the_journal_is_known_by_its_device_and_its_inode(void **state)
+TEST(the_journal_is_known_by_its_device_and_its_inode)
 {
 	struct stat st;
 	char stream[64];
 
-	(void)state;
 	assert_int_equal(fstat(STDERR_FILENO, &st), 0);
 	snprintf(stream, sizeof(stream), "%ju:%ju", (uintmax_t)st.st_dev,
 	    (uintmax_t)st.st_ino);
@@ -731,12 +658,10 @@ drawn(int master)
 	return text;
 }
 
-static void
-a_live_line_is_cut_before_the_last_column_and_erased_once(void **state)
+TEST(a_live_line_is_cut_before_the_last_column_and_erased_once)
 {
 	int master = take_terminal(20);
 
-	(void)state;
 	assert_true(message_live("\tabcdefghij"));
 	assert_string_equal(drawn(master), ERASE "netflock: \\x09abcde");
 	message_error(NULL, "one");
@@ -750,12 +675,10 @@ a_live_line_is_cut_before_the_last_column_and_erased_once(void **state)
 	close(master);
 }
 
-static void
-a_terminal_without_a_width_has_80_columns(void **state)
+TEST(a_terminal_without_a_width_has_80_columns)
 {
 	char text[100] = "";
 
-	(void)state;
 	memset(text, 'x', sizeof(text) - 1);
 	for (unsigned short columns = 0; columns <= 2; columns++) {
 		int master = take_terminal(columns);
@@ -794,13 +717,11 @@ draw_and_leave_the_foreground(void)
 	return wstatus != 0;
 }
 
-static void
-the_background_neither_draws_nor_erases_but_can_speak(void **state)
+TEST(the_background_neither_draws_nor_erases_but_can_speak)
 {
 	int master = take_terminal(80);
 	pid_t child = fork();
 
-	(void)state;
 	if (child == 0)
 		_exit(draw_and_leave_the_foreground());
 	assert_succeeds(child);
@@ -808,9 +729,6 @@ the_background_neither_draws_nor_erases_but_can_speak(void **state)
 	    drawn(master), ERASE "netflock: frontnetflock: it\n");
 	close(master);
 }
-
-#define with_stderr(test) \
-	cmocka_unit_test_setup_teardown(test, take_stderr, give_stderr_back)
 
 static void
 drain_stderr(int number)
@@ -824,15 +742,13 @@ drain_stderr(int number)
 	errno = saved;
 }
 
-static void
-a_signal_does_not_cost_the_line_that_waits_for_its_reader(void **state)
+TEST(a_signal_does_not_cost_the_line_that_waits_for_its_reader)
 {
 	const struct sigaction action = { .sa_handler = drain_stderr };
 	const struct itimerval soon = { .it_value.tv_usec = 20000 };
 	struct sigaction before;
 	char junk[4096] = { 0 };
 
-	(void)state;
 	message_error("x", "a line that is taken restores the patience");
 	assert_int_equal(fcntl(STDERR_FILENO, F_SETFL, O_NONBLOCK), 0);
 	/* gVisor takes a short write where a long one does not fit. */
@@ -846,52 +762,4 @@ a_signal_does_not_cost_the_line_that_waits_for_its_reader(void **state)
 	assert_int_equal(sigaction(SIGALRM, &before, NULL), 0);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		with_stderr(a_line_names_netflock_and_the_lock),
-		with_stderr(quiet_and_verbose_decide_what_is_said),
-		with_stderr(names_and_texts_are_escaped_into_one_line),
-		with_stderr(a_very_long_line_is_cut_but_ends_with_a_newline),
-		with_stderr(errno_survives_a_message),
-		with_stderr(a_reader_that_went_away_raises_no_signal),
-		with_stderr(a_closed_stderr_is_no_error),
-		with_stderr(a_message_can_be_an_object_on_one_line),
-		with_stderr(
-		    an_object_that_would_be_too_long_has_a_shorter_text),
-		with_stderr(notes_and_quiet_hold_for_every_kind),
-		with_stderr(nothing_is_drawn_where_there_is_no_terminal),
-		cmocka_unit_test(
-		    a_terminal_that_takes_half_a_line_is_not_waited_for),
-		cmocka_unit_test(to_draw_a_full_terminal_is_not_waited_for),
-		cmocka_unit_test(the_system_log_gets_priority_and_tag),
-		cmocka_unit_test(
-		    a_logger_that_takes_nothing_costs_a_second_once),
-		with_stderr(
-		    each_event_has_its_word_its_grade_and_its_verbosity),
-		with_stderr(each_fact_is_in_its_own_field),
-		with_stderr(
-		    a_line_has_the_name_of_the_program_and_the_error_of_the_caller),
-		with_stderr(
-		    a_diverted_message_is_text_and_does_not_reach_stderr),
-		cmocka_unit_test(
-		    output_follows_the_name_of_its_job_as_far_as_it_fits),
-		cmocka_unit_test(
-		    output_as_json_reports_the_part_that_its_event_has),
-		with_stderr(
-		    many_lines_that_nobody_takes_cost_one_second_together),
-		cmocka_unit_test(
-		    a_file_at_its_size_limit_raises_no_signal_and_blocks_none),
-		with_stderr(the_journal_is_known_by_its_device_and_its_inode),
-		with_stderr(
-		    a_live_line_is_cut_before_the_last_column_and_erased_once),
-		with_stderr(a_terminal_without_a_width_has_80_columns),
-		with_stderr(
-		    the_background_neither_draws_nor_erases_but_can_speak),
-		with_stderr(
-		    a_signal_does_not_cost_the_line_that_waits_for_its_reader),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = take_stderr, .after_each = give_stderr_back)

@@ -2,13 +2,9 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/text/number.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/error/limits.h"
 
@@ -18,26 +14,22 @@ parse(const char *text, int64_t max)
 	return number_parse(text, strlen(text), max);
 }
 
-static void
-digits_are_a_number_and_nothing_else_is(void **state)
+TEST(digits_are_a_number_and_nothing_else_is)
 {
 	static const char *const bad[] = { "", "-1", "+1", " 1", "1 ", "1.0",
 		"0x1", "1e3", "\xd9\xa1" /* an Arabic one */ };
 
-	(void)state;
 	assert_int_equal(parse("0", 9), 0);
 	assert_int_equal(parse("4711", LIMIT_NUMBER), 4711);
 	assert_int_equal(parse("007", 9), 7);
-	for (size_t i = 0; i < sizeof(bad) / sizeof(*bad); i++)
+	for (size_t i = 0; i < COUNT(bad); i++)
 		assert_int_equal(parse(bad[i], LIMIT_NUMBER), -1);
 	assert_int_equal(number_parse("1\0002", 3, 999), -1);
 	assert_int_equal(number_parse("123", 2, 999), 12);
 }
 
-static void
-the_limit_itself_is_a_number_and_one_more_is_none(void **state)
+TEST(the_limit_itself_is_a_number_and_one_more_is_none)
 {
-	(void)state;
 	assert_int_equal(parse("9007199254740992", LIMIT_NUMBER), LIMIT_NUMBER);
 	assert_int_equal(parse("9007199254740993", LIMIT_NUMBER), -1);
 	assert_int_equal(parse("9223372036854775807", INT64_MAX), INT64_MAX);
@@ -53,13 +45,11 @@ the_limit_itself_is_a_number_and_one_more_is_none(void **state)
 		}
 }
 
-static void
-a_text_may_begin_with_a_number(void **state)
+TEST(a_text_may_begin_with_a_number)
 {
 	const char *text = "12.5s", *none = "s", *large = "99999x";
 	int64_t n;
 
-	(void)state;
 	assert_ptr_equal(number_leading(text, 99, &n), text + 2);
 	assert_int_equal(n, 12);
 	assert_ptr_equal(number_leading(none, 99, &n), none);
@@ -68,28 +58,14 @@ a_text_may_begin_with_a_number(void **state)
 	assert_int_equal(n, -1);
 }
 
-static void
-the_neighbours_of_the_digits_are_no_digits(void **state)
+TEST(the_neighbours_of_the_digits_are_no_digits)
 {
 	int64_t n;
 
-	(void)state;
 	assert_int_equal(parse("1/", 999), -1);
 	assert_int_equal(parse("1:", 999), -1);
 	assert_string_equal(number_leading("9876543210:", INT64_MAX, &n), ":");
 	assert_int_equal(n, 9876543210);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(digits_are_a_number_and_nothing_else_is),
-		cmocka_unit_test(
-		    the_limit_itself_is_a_number_and_one_more_is_none),
-		cmocka_unit_test(a_text_may_begin_with_a_number),
-		cmocka_unit_test(the_neighbours_of_the_digits_are_no_digits),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

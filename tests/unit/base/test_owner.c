@@ -2,17 +2,13 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/owner.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/text/json.h"
 #include "base/text/text.h"
@@ -26,14 +22,12 @@ command_of(struct owner *o, const char *a, const char *b)
 	owner_self(o, "ops", (char *const *)words, NULL);
 }
 
-static void
-root_is_root_whatever_logname_says(void **state)
+TEST(root_is_root_whatever_logname_says)
 {
 	char word[] = "true", *argv[] = { word, NULL };
 	struct owner o;
 	char want[32];
 
-	(void)state;
 	owner_self(&o, "ops", argv, NULL);
 	assert_string_equal(o.user, getuid() == 0 ? "root" : "ops");
 	owner_self(&o, NULL, argv, NULL);
@@ -43,13 +37,11 @@ root_is_root_whatever_logname_says(void **state)
 	assert_string_equal(o.user, getuid() == 0 ? "root" : want);
 }
 
-static void
-host_and_pid_are_ours(void **state)
+TEST(host_and_pid_are_ours)
 {
 	struct owner o;
 	char host[256], pid[32];
 
-	(void)state;
 	command_of(&o, "true", NULL);
 	assert_int_equal(gethostname(host, sizeof(host)), 0);
 	assert_string_equal(o.host, host);
@@ -57,12 +49,10 @@ host_and_pid_are_ours(void **state)
 	assert_string_equal(o.pid, pid);
 }
 
-static void
-the_command_has_only_the_names_of_programs(void **state)
+TEST(the_command_has_only_the_names_of_programs)
 {
 	struct owner o;
 
-	(void)state;
 	command_of(&o, "pg_dump", "-Fc app");
 	assert_string_equal(o.command, "pg_dump");
 	command_of(&o, "python3", "--version");
@@ -73,13 +63,11 @@ the_command_has_only_the_names_of_programs(void **state)
 	assert_string_equal(o.command, "");
 }
 
-static void
-a_long_command_is_cut_with_three_dots(void **state)
+TEST(a_long_command_is_cut_with_three_dots)
 {
 	char word[2000];
 	struct owner o;
 
-	(void)state;
 	memset(word, 'x', sizeof(word));
 	word[255] = '\0';
 	command_of(&o, word, NULL);
@@ -96,14 +84,12 @@ a_long_command_is_cut_with_three_dots(void **state)
 	assert_string_equal(o.command + 251, "x...");
 }
 
-static void
-no_character_is_cut_in_two(void **state)
+TEST(no_character_is_cut_in_two)
 {
 	char word[400];
 	struct owner o;
 	size_t i, lead;
 
-	(void)state;
 	for (lead = 0; lead < 4; lead++) {
 		memset(word, 'x', lead);
 		for (i = 0; i < 90; i++)
@@ -118,51 +104,43 @@ no_character_is_cut_in_two(void **state)
 	}
 }
 
-static void
-bytes_that_are_no_text_are_kept_or_cut_safely(void **state)
+TEST(bytes_that_are_no_text_are_kept_or_cut_safely)
 {
 	char word[600];
 	struct owner o;
 
-	(void)state;
 	memset(word, '\x80', sizeof(word));
 	word[599] = '\0';
 	command_of(&o, word, NULL);
 	assert_true(strlen(o.command) <= 255);
 }
 
-static void
-the_reason_may_be_missing(void **state)
+TEST(the_reason_may_be_missing)
 {
 	char word[] = "true", *argv[] = { word, NULL };
 	struct owner o;
 
-	(void)state;
 	owner_self(&o, "ops", argv, NULL);
 	assert_string_equal(o.reason, "");
 	owner_self(&o, "ops", argv, "release 4.2");
 	assert_string_equal(o.reason, "release 4.2");
 }
 
-static void
-an_owner_reads_user_at_host_pid(void **state)
+TEST(an_owner_reads_user_at_host_pid)
 {
 	struct owner o = { .user = "ops", .host = "db3", .pid = "4711" };
 	char text[256];
 
-	(void)state;
 	assert_string_equal(
 	    owner_format(text, sizeof(text), &o), "ops@db3 pid 4711");
 	assert_string_equal(owner_format(text, 8, &o), "ops@db3");
 }
 
-static void
-a_user_without_a_login_name_has_his_number(void **state)
+TEST(a_user_without_a_login_name_has_his_number)
 {
 	struct owner o;
 	char login[65] = "";
 
-	(void)state;
 	owner_user(&o, 0, "ops");
 	assert_string_equal(o.user, "root");
 	owner_user(&o, 1, "ops");
@@ -203,15 +181,13 @@ start_shell(const char *first, const char *second, int *input)
 	return pid;
 }
 
-static void
-a_script_is_named_by_its_pid_and_its_programs(void **state)
+TEST(a_script_is_named_by_its_pid_and_its_programs)
 {
 	struct owner o = { .user = "ops" };
 	char want[16];
 	int input;
 	pid_t pid = start_shell("--token", "secret", &input);
 
-	(void)state;
 	owner_process(&o, pid);
 	close(input);
 	assert_int_equal(waitpid(pid, NULL, 0), pid);
@@ -224,8 +200,7 @@ a_script_is_named_by_its_pid_and_its_programs(void **state)
 	assert_string_equal(o.command, "a script");
 }
 
-static void
-an_owner_is_an_object_whose_unknown_members_are_null(void **state)
+TEST(an_owner_is_an_object_whose_unknown_members_are_null)
 {
 	const struct owner known = { .user = "u",
 		.host = "h",
@@ -236,7 +211,6 @@ an_owner_is_an_object_whose_unknown_members_are_null(void **state)
 	struct text out = { 0 };
 	struct json j = { .out = &out };
 
-	(void)state;
 	owner_json(&j, "a", &known);
 	owner_json(&j, "b", NULL);
 	owner_members(&j, &unknown);
@@ -247,14 +221,12 @@ an_owner_is_an_object_whose_unknown_members_are_null(void **state)
 	text_free(&out);
 }
 
-static void
-a_process_without_a_command_line_is_a_script(void **state)
+TEST(a_process_without_a_command_line_is_a_script)
 {
 	pid_t zombie = fork();
 	siginfo_t info;
 	struct owner o;
 
-	(void)state;
 	if (zombie == 0)
 		_exit(0);
 	assert_int_equal(
@@ -264,24 +236,4 @@ a_process_without_a_command_line_is_a_script(void **state)
 	assert_string_equal(o.command, "a script");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(root_is_root_whatever_logname_says),
-		cmocka_unit_test(host_and_pid_are_ours),
-		cmocka_unit_test(the_command_has_only_the_names_of_programs),
-		cmocka_unit_test(a_long_command_is_cut_with_three_dots),
-		cmocka_unit_test(no_character_is_cut_in_two),
-		cmocka_unit_test(bytes_that_are_no_text_are_kept_or_cut_safely),
-		cmocka_unit_test(the_reason_may_be_missing),
-		cmocka_unit_test(an_owner_reads_user_at_host_pid),
-		cmocka_unit_test(a_user_without_a_login_name_has_his_number),
-		cmocka_unit_test(a_script_is_named_by_its_pid_and_its_programs),
-		cmocka_unit_test(
-		    an_owner_is_an_object_whose_unknown_members_are_null),
-		cmocka_unit_test(a_process_without_a_command_line_is_a_script),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -281,41 +281,6 @@ TEST(skipping_days_allows_for_clock_changes_on_the_way)
 	check(DATE_LINE, &skipped, 1);
 }
 
-TEST(schedules_are_the_same_if_they_mean_the_same)
-{
-	static const struct {
-		const char *one, *other;
-		bool same;
-	} pairs[] = {
-		{ "@hourly", "0 * * * *", true },
-		{ "@midnight", "0 0 * * *", true },
-		{ "@monthly", "0 0 1 * *", true },
-		{ "@annually", "0 0 1 JAN *", true },
-		{ " 05\t3  * * Sun ", "5 3 * * 7", true },
-		{ "0 0 * * fri-sun", "0 0 * * 0,5,6", true },
-		{ "0 0 * oct-dec/2 *", "0 0 * 12,10 *", true },
-		{ "5/20 1/12 2/15 feb/5 *", "5,25,45 1,13 2,17 2,7,12 *",
-		    true },
-		{ "0 0 * * mon/2", "0 0 * * 1,3,5", true },
-		{ "0 3 ? * mon", "0 3 * * mon", true },
-		{ "?/5 ? 1 ? ?", "*/5 * 1 * *", true },
-		{ "@daily;30 17 * * *", "30 17 * * * ; 0 0 * * *", true },
-		{ "@daily; @hourly", "@daily", false },
-		{ "@daily", "@daily; @hourly", false },
-		{ "0 0 * * 1", "0 0 * * 2", false },
-		{ "0 * * * *", "0 0-23 * * *", false },
-		{ "0 0 * * 1", "0 0 1-31 * 1", false },
-	};
-
-	for (size_t i = 0; i < COUNT(pairs); i++) {
-		struct schedule one = parse(pairs[i].one, "UTC0");
-		struct schedule other = parse(pairs[i].other, "UTC0");
-
-		if (schedule_same_fields(&one, &other) != pairs[i].same)
-			fail_msg("'%s', '%s'\n", pairs[i].one, pairs[i].other);
-	}
-}
-
 TEST(zones_are_equivalent_if_they_give_the_same_due_times_all_year)
 {
 	static const struct {
@@ -446,8 +411,26 @@ check_same(const char *a, const char *b, bool same)
 		fail_msg("'%s', '%s'\n", a, b);
 }
 
-TEST(the_hash_depends_on_the_meaning_alone)
+TEST(schedules_are_the_same_and_have_one_hash_if_they_mean_the_same)
 {
+	check_same("@hourly", "0 * * * *", true);
+	check_same("@midnight", "0 0 * * *", true);
+	check_same("@monthly", "0 0 1 * *", true);
+	check_same("@annually", "0 0 1 JAN *", true);
+	check_same(" 05\t3  * * Sun ", "5 3 * * 7", true);
+	check_same("0 0 * * fri-sun", "0 0 * * 0,5,6", true);
+	check_same("0 0 * oct-dec/2 *", "0 0 * 12,10 *", true);
+	check_same(
+	    "5/20 1/12 2/15 feb/5 *", "5,25,45 1,13 2,17 2,7,12 *", true);
+	check_same("0 0 * * mon/2", "0 0 * * 1,3,5", true);
+	check_same("0 3 ? * mon", "0 3 * * mon", true);
+	check_same("?/5 ? 1 ? ?", "*/5 * 1 * *", true);
+	check_same("@daily;30 17 * * *", "30 17 * * * ; 0 0 * * *", true);
+	check_same("@daily; @hourly", "@daily", false);
+	check_same("@daily", "@daily; @hourly", false);
+	check_same("0 0 * * 1", "0 0 * * 2", false);
+	check_same("0 * * * *", "0 0-23 * * *", false);
+	check_same("0 0 * * 1", "0 0 1-31 * 1", false);
 	check_same("@YEARLY", "0 0 1 1 *", true);
 	check_same("@daily; @hourly", "@hourly; @daily", true);
 	check_same("@daily; @hourly; 0 0 * * *", "@hourly; @daily", true);

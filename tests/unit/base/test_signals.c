@@ -2,11 +2,7 @@
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 #include <fcntl.h>
 #include <sched.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -16,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/time/deadline.h"
 #include "base/os/kernel.h"
@@ -51,6 +47,15 @@ in_child(void (*act)(struct signals *))
 	return wstatus;
 }
 
+/* A test whose body runs in such a child, with S, and must return. */
+#define CHILD_TEST(name)                                        \
+	static void name##_in_child(struct signals *s);         \
+	TEST(name)                                              \
+	{                                                       \
+		assert_int_equal(in_child(name##_in_child), 0); \
+	}                                                       \
+	static void name##_in_child(struct signals *s)
+
 /* The next signal is NUMBER, or the child ends with another status. */
 static void
 expect(struct signals *s, int number)
@@ -72,12 +77,10 @@ crash(struct signals *s)
 	signals_die(*closed);
 }
 
-static void
-test_a_fault_of_ours_is_a_crash(void **state)
+TEST(a_fault_of_ours_is_a_crash)
 {
 	int wstatus = in_child(crash);
 
-	(void)state;
 	assert_true(WIFSIGNALED(wstatus));
 	assert_int_equal(WTERMSIG(wstatus), SIGSEGV);
 }
@@ -95,8 +98,7 @@ send_as_kernel(int number)
 		_exit(98);
 }
 
-static void
-raise_own(struct signals *s)
+CHILD_TEST(what_we_raise_ourselves_is_nobodys)
 {
 	const struct rlimit none = { 0, 0 };
 	char name[] = "/tmp/netflock.XXXXXX";
@@ -113,20 +115,12 @@ raise_own(struct signals *s)
 	expect(s, 0);
 }
 
-static void
-test_what_we_raise_ourselves_is_nobodys(void **state)
-{
-	(void)state;
-	assert_int_equal(in_child(raise_own), 0);
-}
-
-static void
-be_sent(struct signals *s)
+CHILD_TEST(what_a_process_sends_is_shown)
 {
 	static const int numbers[] = { SIGXFSZ, SIGPIPE, SIGXCPU, SIGSEGV,
 		SIGABRT, SIGTERM };
 
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++) {
+	for (size_t i = 0; i < COUNT(numbers); i++) {
 		pid_t parent = getpid(), pid = fork();
 
 		if (pid == 0) {
@@ -138,16 +132,8 @@ be_sent(struct signals *s)
 	}
 }
 
-static void
-test_what_a_process_sends_is_shown(void **state)
-{
-	(void)state;
-	assert_int_equal(in_child(be_sent), 0);
-}
-
 /* In a group of its own, as a shell makes it: others are not stopped. */
-static void
-stop_after_death(struct signals *s)
+CHILD_TEST(nobody_stops_whose_child_has_just_died)
 {
 	int end;
 
@@ -157,13 +143,6 @@ stop_after_death(struct signals *s)
 	close(end);
 	expect(s, SIGCONT);
 	signals_stop(SIGTSTP);
-}
-
-static void
-test_nobody_stops_whose_child_has_just_died(void **state)
-{
-	(void)state;
-	assert_int_equal(in_child(stop_after_death), 0);
 }
 
 /* Unless it HOLDS, the child ends with the number of the line. */
@@ -195,8 +174,7 @@ is_told_to_all(struct signals *s, int number)
 	return event.told_to_all;
 }
 
-static void
-be_sent_by_terminal(struct signals *s)
+CHILD_TEST(the_command_gets_the_signals_of_the_terminal_itself)
 {
 	static const int to_group[] = { SIGINT, SIGQUIT, SIGTSTP, SIGTTIN,
 		SIGTTOU, SIGCONT, SIGWINCH, SIGCHLD, SIGHUP };
@@ -207,22 +185,14 @@ be_sent_by_terminal(struct signals *s)
 	require(!event.told_to_all && event.sender == sender);
 	require(signals_watch_children(s) == 0 && signals_watch_stops(s) == 0);
 	expect(s, SIGCHLD);
-	for (size_t i = 0; i < sizeof(to_group) / sizeof(*to_group); i++)
+	for (size_t i = 0; i < COUNT(to_group); i++)
 		require(is_told_to_all(s, to_group[i]));
 	require(!is_told_to_all(s, SIGALRM) && !is_told_to_all(s, SIGURG));
 	/* Only the leader of a session gets the hang-up. */
 	require(setsid() != -1 && !is_told_to_all(s, SIGHUP));
 }
 
-static void
-test_the_command_gets_the_signals_of_the_terminal_itself(void **state)
-{
-	(void)state;
-	assert_int_equal(in_child(be_sent_by_terminal), 0);
-}
-
-static void
-be_sent_values(struct signals *s)
+CHILD_TEST(only_term_with_its_value_is_a_reset_or_a_shutdown)
 {
 	static const struct {
 		int number, value;
@@ -238,19 +208,12 @@ be_sent_values(struct signals *s)
 	};
 	struct signals_event event;
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		send_from_child(rows[i].number, rows[i].value);
 		require(signals_next(s, &event));
 		require(event.reset == rows[i].reset);
 		require(event.shutdown == rows[i].shutdown);
 	}
-}
-
-static void
-test_only_term_with_its_value_is_a_reset_or_a_shutdown(void **state)
-{
-	(void)state;
-	assert_int_equal(in_child(be_sent_values), 0);
 }
 
 /* GCC 16's AddressSanitizer reports the action of SIGRTMAX as SIG_DFL. */
@@ -260,18 +223,17 @@ test_only_term_with_its_value_is_a_reset_or_a_shutdown(void **state)
 #define LAST_SIGNAL SIGRTMAX
 #endif
 
-static void
-ignore_some(struct signals *s)
+CHILD_TEST(of_what_the_caller_ignores_only_a_reset_is_shown)
 {
 	const int numbers[] = { SIGHUP, SIGSYS, SIGTERM, SIGTSTP, SIGWINCH,
 		SIGRTMIN, LAST_SIGNAL };
 
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
+	for (size_t i = 0; i < COUNT(numbers); i++)
 		signal(numbers[i], SIG_IGN);
 	require(signals_take(s) == 0 && signals_watch_stops(s) == 0);
 	require(signals_watch_children(s) == 0);
 	require(signals_hide(s, SIGNAL_BIT(SIGCHLD)) == 0);
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++) {
+	for (size_t i = 0; i < COUNT(numbers); i++) {
 		send_from_child(numbers[i], 0);
 		expect(s, 0);
 	}
@@ -280,15 +242,7 @@ ignore_some(struct signals *s)
 	expect(s, SIGTERM);
 }
 
-static void
-test_of_what_the_caller_ignores_only_a_reset_is_shown(void **state)
-{
-	(void)state;
-	assert_int_equal(in_child(ignore_some), 0);
-}
-
-static void
-leave_pending(struct signals *s)
+CHILD_TEST(pending_signals_of_the_terminal_are_known_early)
 {
 	const uint64_t by_terminal = SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGINT) |
 	    SIGNAL_BIT(SIGQUIT) | SIGNAL_BIT(SIGTSTP);
@@ -300,15 +254,7 @@ leave_pending(struct signals *s)
 	require(signals_early() == by_terminal);
 }
 
-static void
-test_pending_signals_of_the_terminal_are_known_early(void **state)
-{
-	(void)state;
-	assert_int_equal(in_child(leave_pending), 0);
-}
-
-static void
-sleep_through_signals(struct signals *s)
+CHILD_TEST(only_a_fatal_signal_ends_a_sleep)
 {
 	int64_t until = deadline_after_ms(20);
 	int ends[2];
@@ -325,13 +271,6 @@ sleep_through_signals(struct signals *s)
 }
 
 static void
-test_only_a_fatal_signal_ends_a_sleep(void **state)
-{
-	(void)state;
-	assert_int_equal(in_child(sleep_through_signals), 0);
-}
-
-static void
 stop_unless_continued(struct signals *s)
 {
 	require(setpgid(0, 0) == 0 && signals_watch_stops(s) == 0);
@@ -341,12 +280,10 @@ stop_unless_continued(struct signals *s)
 	signals_stop(SIGTTOU);
 }
 
-static void
-test_a_stop_is_carried_out_unless_cont_has_come(void **state)
+TEST(a_stop_is_carried_out_unless_cont_has_come)
 {
 	int wstatus = in_child(stop_unless_continued);
 
-	(void)state;
 	assert_true(WIFSTOPPED(wstatus));
 	assert_int_equal(WSTOPSIG(wstatus), SIGTTOU);
 }
@@ -389,12 +326,10 @@ be_stopped_by_child(struct signals *s)
 	waitpid(pid, NULL, 0);
 }
 
-static void
-test_a_parent_that_ignores_tstp_is_stopped_all_the_same(void **state)
+TEST(a_parent_that_ignores_tstp_is_stopped_all_the_same)
 {
 	int wstatus = in_child(be_stopped_by_child);
 
-	(void)state;
 	assert_true(WIFSTOPPED(wstatus));
 	assert_int_equal(WSTOPSIG(wstatus), SIGSTOP);
 	assert_int_equal(in_child(be_told_by_child), 0);
@@ -408,10 +343,8 @@ die_of_ignored(struct signals *s)
 	signals_die(SIGHUP);
 }
 
-static void
-test_a_signal_that_the_caller_ignores_can_be_died_of(void **state)
+TEST(a_signal_that_the_caller_ignores_can_be_died_of)
 {
-	(void)state;
 	assert_int_equal(in_child(die_of_ignored), SIGHUP);
 }
 
@@ -451,10 +384,8 @@ reopen_without_descriptors(struct signals *s)
 	require(signals_reopen(s, 0) == -1 && s->fd == -1);
 }
 
-static void
-test_a_reopened_descriptor_keeps_its_number_and_its_signals(void **state)
+TEST(a_reopened_descriptor_keeps_its_number_and_its_signals)
 {
-	(void)state;
 	assert_int_equal(in_child(reopen_and_wake), 0);
 	assert_int_equal(in_child(reopen_without_descriptors), 0);
 }
@@ -508,18 +439,16 @@ start_container(struct signals *s)
 	_exit(wstatus);
 }
 
-static void
-test_process_one_is_suspended_only_for_a_signal_that_ends_others(void **state)
+TEST(process_one_is_suspended_only_for_a_signal_that_ends_others)
 {
 	static const int fatal[] = { SIGTERM, SIGKILL, SIGUSR1 };
 	static const int other[] = { 0, SIGHUP, SIGINT, SIGQUIT, SIGCHLD,
 		SIGCONT, SIGSTOP, SIGURG, SIGWINCH };
-	const size_t count = sizeof(fatal) / sizeof(*fatal);
+	const size_t count = COUNT(fatal);
 
-	(void)state;
 	NEEDS_KERNEL(!kernel_is_gvisor(), "suspending process 1");
 	container = task_share(sizeof(*container));
-	for (size_t i = 0; i < count + sizeof(other) / sizeof(*other); i++) {
+	for (size_t i = 0; i < count + COUNT(other); i++) {
 		int wstatus;
 
 		container->signal = i < count ? fatal[i] : other[i - count];
@@ -534,35 +463,4 @@ test_process_one_is_suspended_only_for_a_signal_that_ends_others(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_a_fault_of_ours_is_a_crash),
-		cmocka_unit_test(test_what_we_raise_ourselves_is_nobodys),
-		cmocka_unit_test(test_what_a_process_sends_is_shown),
-		cmocka_unit_test(test_nobody_stops_whose_child_has_just_died),
-		cmocka_unit_test(
-		    test_the_command_gets_the_signals_of_the_terminal_itself),
-		cmocka_unit_test(
-		    test_only_term_with_its_value_is_a_reset_or_a_shutdown),
-		cmocka_unit_test(
-		    test_of_what_the_caller_ignores_only_a_reset_is_shown),
-		cmocka_unit_test(
-		    test_pending_signals_of_the_terminal_are_known_early),
-		cmocka_unit_test(
-		    test_only_a_fatal_signal_ends_a_sleep),
-		cmocka_unit_test(
-		    test_a_stop_is_carried_out_unless_cont_has_come),
-		cmocka_unit_test(
-		    test_a_parent_that_ignores_tstp_is_stopped_all_the_same),
-		cmocka_unit_test(
-		    test_a_signal_that_the_caller_ignores_can_be_died_of),
-		cmocka_unit_test(
-		    test_a_reopened_descriptor_keeps_its_number_and_its_signals),
-		cmocka_unit_test(
-		    test_process_one_is_suspended_only_for_a_signal_that_ends_others),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -347,7 +347,7 @@ TEST(a_keeper_hides_the_job_and_never_cuts_the_pid_of_its_command)
 		{ .room = 5, .command = 4711, .shown = "xxxx" },
 	};
 
-	for (size_t i = 0; i < sizeof(titles) / sizeof(*titles); i++) {
+	for (size_t i = 0; i < COUNT(titles); i++) {
 		char want[sizeof(report->text)] = "";
 
 		snprintf(want, sizeof(want), "%s", titles[i].shown);
@@ -394,8 +394,8 @@ TEST(each_helper_is_known_by_its_title)
 		    .name = "crontab-job" },
 	};
 
-	for (const struct helper *h = helpers;
-	    h < helpers + sizeof(helpers) / sizeof(*helpers); h++) {
+	for (const struct helper *h = helpers; h < helpers + COUNT(helpers);
+	    h++) {
 		assert_int_equal(in_child(read_own_title, h), 0);
 		assert_string_equal(report->text, h->name);
 		assert_int_equal(report->number, h->command);
@@ -576,7 +576,7 @@ TEST(a_job_does_not_wait_for_an_orphan_or_a_session_unless_it_captures_it)
 		    .waiting = "outer" },
 	};
 
-	for (size_t i = 0; i < sizeof(descents) / sizeof(*descents); i++)
+	for (size_t i = 0; i < COUNT(descents); i++)
 		check_descent(&descents[i]);
 }
 

@@ -39,14 +39,16 @@ is(enum doctor_level level, const char *check, const char *text,
 	assert_int_equal(f.level, level);
 }
 
+/* The facts lead CHECK to this finding. */
+#define JUDGED(check, level, text, advice) \
+	(doctor_judge_##check(&k, &f), is(level, #check, text, advice))
+
 TEST(addresses_that_do_not_answer_are_a_warning)
 {
-	doctor_judge_reach(&k, &f);
-	is(DOCTOR_OK, "reach", "'db1:6379' is reachable at 192.0.2.7", "");
+	JUDGED(reach, DOCTOR_OK, "'db1:6379' is reachable at 192.0.2.7", "");
 	k.failed = 1;
 	SET(tried, "192.0.2.6 (Connection refused)");
-	doctor_judge_reach(&k, &f);
-	is(DOCTOR_WARNING, "reach",
+	JUDGED(reach, DOCTOR_WARNING,
 	    "'db1:6379' is reachable at 192.0.2.7, but not at every address: "
 	    "192.0.2.6 (Connection refused)",
 	    "each address that does not answer delays every start: check the "
@@ -56,35 +58,29 @@ TEST(addresses_that_do_not_answer_are_a_warning)
 TEST(a_password_in_plain_is_a_warning_on_a_network_only)
 {
 	k.password = true;
-	doctor_judge_tls(&k, &f);
-	is(DOCTOR_WARNING, "tls",
+	JUDGED(tls, DOCTOR_WARNING,
 	    "none: the password is sent to 192.0.2.7 unencrypted",
 	    "use rediss://, a tunnel, or a network that you trust");
 	k.local = true;
-	doctor_judge_tls(&k, &f);
-	is(DOCTOR_OK, "tls", "none, and none needed on this machine", "");
+	JUDGED(tls, DOCTOR_OK, "none, and none needed on this machine", "");
 	k.local = false;
 	k.password = false;
-	doctor_judge_tls(&k, &f);
-	is(DOCTOR_OK, "tls",
+	JUDGED(tls, DOCTOR_OK,
 	    "none: all traffic to 192.0.2.7 is unencrypted", "");
 }
 
 TEST(no_password_is_a_warning_on_an_open_network_only)
 {
-	doctor_judge_login(&k, &f);
-	is(DOCTOR_WARNING, "login",
+	JUDGED(login, DOCTOR_WARNING,
 	    "user 'default', without a password: anyone who reaches the server "
 	    "can take any lock",
 	    "give the server users with passwords (see docs/security.md); "
 	    "its other clients then need one too");
 	k.tls = true;
 	SET(user, "jobs");
-	doctor_judge_login(&k, &f);
-	is(DOCTOR_OK, "login", "user 'jobs', without a password", "");
+	JUDGED(login, DOCTOR_OK, "user 'jobs', without a password", "");
 	k.password = true;
-	doctor_judge_login(&k, &f);
-	is(DOCTOR_OK, "login", "user 'jobs', with a password", "");
+	JUDGED(login, DOCTOR_OK, "user 'jobs', with a password", "");
 }
 
 TEST(a_certificate_is_warned_of_before_it_ends)
@@ -94,14 +90,12 @@ TEST(a_certificate_is_warned_of_before_it_ends)
 	k.security.cipher = "C";
 	k.security.expires = 1735689600; /* 2025-01-01 */
 	k.now_s = k.security.expires - 14 * 86400;
-	doctor_judge_tls(&k, &f);
-	is(DOCTOR_OK, "tls",
+	JUDGED(tls, DOCTOR_OK,
 	    "TLSv1.3 with C; the server's certificate ends on 2025-01-01 (in "
 	    "14 days)",
 	    "");
 	k.now_s++;
-	doctor_judge_tls(&k, &f);
-	is(DOCTOR_WARNING, "tls",
+	JUDGED(tls, DOCTOR_WARNING,
 	    "TLSv1.3 with C; the server's certificate ends on 2025-01-01 (in "
 	    "13 days)",
 	    "renew it: no lock can be acquired without a valid one");
@@ -109,39 +103,23 @@ TEST(a_certificate_is_warned_of_before_it_ends)
 
 TEST(a_clock_that_is_off_changes_no_lease)
 {
-	doctor_judge_clock(&k, &f);
-	is(DOCTOR_UNKNOWN, "clock", "the server does not report its time", "");
+	JUDGED(clock, DOCTOR_UNKNOWN, "the server does not report its time", "");
 	k.clock = true;
 	k.error_us = 100;
 	k.ahead_us = -100;
-	doctor_judge_clock(&k, &f);
-	is(DOCTOR_OK, "clock", "the server's clock and this host's agree "
+	JUDGED(clock, DOCTOR_OK, "the server's clock and this host's agree "
 	    "within 0.100ms",
 	    "");
 	k.ahead_us = -101;
-	doctor_judge_clock(&k, &f);
-	is(DOCTOR_OK, "clock",
+	JUDGED(clock, DOCTOR_OK,
 	    "the server's clock is 0.101ms behind this host's (within "
 	    "0.100ms), which does not affect leases",
 	    "");
 	k.ahead_us = 3600 * INT64_C(1000000);
-	doctor_judge_clock(&k, &f);
-	is(DOCTOR_OK, "clock",
+	JUDGED(clock, DOCTOR_OK,
 	    "the server's clock is 1h ahead of this host's (within 0.100ms), "
 	    "which does not affect leases",
 	    "status shows the server's time: synchronize both with NTP");
-}
-
-TEST(connections_that_run_out_are_a_warning)
-{
-	k.clients = 8000;
-	k.clients_limit = 10000;
-	doctor_judge_clients(&k, &f);
-	is(DOCTOR_OK, "clients", "8000 of 10000 connections are used", "");
-	k.clients = 9500;
-	doctor_judge_clients(&k, &f);
-	is(DOCTOR_WARNING, "clients", "9500 of 10000 connections are used",
-	    "raise maxclients: each holder and each waiter needs two");
 }
 
 TEST(the_limit_for_connections_is_proportional)
@@ -156,7 +134,7 @@ TEST(the_limit_for_connections_is_proportional)
 		{ INT64_MAX, INT64_MAX, DOCTOR_WARNING },
 		{ 1, INT64_MAX, DOCTOR_OK } };
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		k.clients = cases[i].clients;
 		k.clients_limit = cases[i].limit;
 		doctor_judge_clients(&k, &f);
@@ -167,19 +145,16 @@ TEST(the_limit_for_connections_is_proportional)
 TEST(what_is_logged_is_kept)
 {
 	SET(append_only, "yes");
-	doctor_judge_persistence(&k, &f);
-	is(DOCTOR_UNKNOWN, "persistence",
+	JUDGED(persistence, DOCTOR_UNKNOWN,
 	    "every change is logged (appendonly), but appendfsync is unknown",
 	    "unless it is always, a power failure can forget locks");
 	SET(fsync, "always");
-	doctor_judge_persistence(&k, &f);
-	is(DOCTOR_OK, "persistence",
+	JUDGED(persistence, DOCTOR_OK,
 	    "every change is logged, fsync always (appendonly)", "");
 	/* INFO tells of it, but not of snapshots. */
 	SET(append_only, "no");
 	SET(user, "jobs");
-	doctor_judge_persistence(&k, &f);
-	is(DOCTOR_UNKNOWN, "persistence",
+	JUDGED(persistence, DOCTOR_UNKNOWN,
 	    "user 'jobs' may not query this (CONFIG "
 	    "GET)",
 	    "without appendonly a restart forgets locks; read "
@@ -268,7 +243,7 @@ TEST(denied_keys_or_channels_are_a_problem_for_run_only)
 	};
 	const struct session_settings lock = { .prefix = "jobs", .name = "x" };
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct doctor_rights rights = { .keys_tried = true,
 			.channels_tried = true,
 			.keys_denied = rows[i].keys_denied,
@@ -291,16 +266,13 @@ TEST(an_address_of_this_host_is_a_warning)
 {
 	k.local = true;
 	SET(peer, "db1:6379");
-	doctor_judge_reach(&k, &f);
-	is(DOCTOR_WARNING, "reach", "'db1:6379' is reachable",
+	JUDGED(reach, DOCTOR_WARNING, "'db1:6379' is reachable",
 	    "other hosts do not share this address: use one that leads all "
 	    "hosts to the same server");
-	doctor_judge_login(&k, &f);
-	is(DOCTOR_OK, "login", "user 'default', without a password", "");
+	JUDGED(login, DOCTOR_OK, "user 'default', without a password", "");
 	k.local = false;
 	k.password = true;
-	doctor_judge_login(&k, &f);
-	is(DOCTOR_OK, "login", "user 'default', with a password", "");
+	JUDGED(login, DOCTOR_OK, "user 'default', with a password", "");
 	assert_true(doctor_is_loopback("0.0.0.0"));
 	assert_true(doctor_is_loopback("::"));
 	assert_false(doctor_is_loopback("1270::1"));
@@ -310,22 +282,19 @@ TEST(an_address_of_this_host_is_a_warning)
 TEST(tls_that_is_unknown_unverified_or_expired_is_not_ok)
 {
 	k.encrypted = k.local = true;
-	doctor_judge_tls(&k, &f);
-	is(DOCTOR_UNKNOWN, "tls", "encrypted, with an unknown protocol version",
+	JUDGED(tls, DOCTOR_UNKNOWN, "encrypted, with an unknown protocol version",
 	    "");
 	k.tls = true;
 	k.security.version = "TLSv1.3";
 	k.security.cipher = "C";
-	doctor_judge_tls(&k, &f);
-	is(DOCTOR_WARNING, "tls",
+	JUDGED(tls, DOCTOR_WARNING,
 	    "TLSv1.3 with C; the server's certificate is not verified",
 	    "give --cacert instead of --insecure, ssl_cert_reqs=none or "
 	    "ssl_check_hostname=false");
 	k.verified = true;
 	k.security.expires = 86400;
 	k.now_s = 4 * INT64_C(86400);
-	doctor_judge_tls(&k, &f);
-	is(DOCTOR_WARNING, "tls",
+	JUDGED(tls, DOCTOR_WARNING,
 	    "TLSv1.3 with C; the server's certificate ends on 1970-01-02 (ago: "
 	    "3 days)",
 	    "renew it: no lock can be acquired without a valid one");
@@ -356,15 +325,14 @@ TEST(only_tested_servers_from_version_6_on_are_ok)
 	static const char *const others[] = { "kvrocks", "dragonfly", "keydb",
 		"fancy" };
 
-	doctor_judge_server(&k, &f);
-	is(DOCTOR_UNKNOWN, "server", "the server does not report its version",
+	JUDGED(server, DOCTOR_UNKNOWN, "the server does not report its version",
 	    "netflock is tested with Redis 6.0 or later and with Valkey");
 	SET(mode, "standalone");
-	for (size_t i = 0; i < sizeof(tested) / sizeof(*tested); i++) {
+	for (size_t i = 0; i < COUNT(tested); i++) {
 		check_server(tested[i], "6.0.0", DOCTOR_OK, "");
 		check_server(tested[i], "5.9.9", DOCTOR_PROBLEM, TOO_OLD);
 	}
-	for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
+	for (size_t i = 0; i < COUNT(others); i++)
 		check_server(others[i], "v1", DOCTOR_WARNING, UNTESTED);
 	check_server("redis", "6", DOCTOR_OK, "");
 	check_server("redis", "10.0", DOCTOR_OK, "");
@@ -419,26 +387,20 @@ TEST(each_product_is_known_by_its_own_field_in_info)
 
 TEST(a_replica_is_a_problem_outside_a_cluster)
 {
-	doctor_judge_role(&k, &f);
-	is(DOCTOR_UNKNOWN, "role", "not reported", "");
+	JUDGED(role, DOCTOR_UNKNOWN, "not reported", "");
 	SET(role, "replica");
-	doctor_judge_role(&k, &f);
-	is(DOCTOR_PROBLEM, "role", "replica: it cannot grant locks",
+	JUDGED(role, DOCTOR_PROBLEM, "replica: it cannot grant locks",
 	    "name the master");
 	SET(master, "'db2:1'");
-	doctor_judge_role(&k, &f);
-	is(DOCTOR_PROBLEM, "role", "replica of 'db2:1': it cannot grant locks",
+	JUDGED(role, DOCTOR_PROBLEM, "replica of 'db2:1': it cannot grant locks",
 	    "name the master");
 	SET(mode, "cluster");
-	doctor_judge_role(&k, &f);
-	is(DOCTOR_OK, "role",
+	JUDGED(role, DOCTOR_OK,
 	    "replica in a cluster, which redirects to its masters", "");
 	SET(role, "master");
-	doctor_judge_role(&k, &f);
-	is(DOCTOR_OK, "role", "master", "");
+	JUDGED(role, DOCTOR_OK, "master", "");
 	SET(role, "active-replica");
-	doctor_judge_role(&k, &f);
-	is(DOCTOR_WARNING, "role",
+	JUDGED(role, DOCTOR_WARNING,
 	    "active-replica: each node accepts writes, so two jobs can hold "
 	    "one lock on different nodes",
 	    "send all hosts to the same node, or turn active-replica off");
@@ -487,26 +449,19 @@ TEST(memory_is_unknown_unlimited_nearly_full_or_full)
 {
 	const char *advice = "raise maxmemory, or delete what is not needed";
 
-	doctor_judge_memory(&k, &f);
-	is(DOCTOR_UNKNOWN, "memory", HIDDEN("CONFIG GET, INFO"), "");
+	JUDGED(memory, DOCTOR_UNKNOWN, HIDDEN("CONFIG GET, INFO"), "");
 	k.memory_limit = 999999;
-	doctor_judge_memory(&k, &f);
-	is(DOCTOR_UNKNOWN, "memory", HIDDEN("CONFIG GET, INFO"), "");
+	JUDGED(memory, DOCTOR_UNKNOWN, HIDDEN("CONFIG GET, INFO"), "");
 	k.memory_used = 0;
-	doctor_judge_memory(&k, &f);
-	is(DOCTOR_OK, "memory", "0% of maxmemory is used", "");
+	JUDGED(memory, DOCTOR_OK, "0% of maxmemory is used", "");
 	k.memory_used = 899999;
-	doctor_judge_memory(&k, &f);
-	is(DOCTOR_OK, "memory", "89% of maxmemory is used", "");
+	JUDGED(memory, DOCTOR_OK, "89% of maxmemory is used", "");
 	k.memory_used++;
-	doctor_judge_memory(&k, &f);
-	is(DOCTOR_WARNING, "memory", "90% of maxmemory is used", advice);
+	JUDGED(memory, DOCTOR_WARNING, "90% of maxmemory is used", advice);
 	k.memory_limit = 0;
-	doctor_judge_memory(&k, &f);
-	is(DOCTOR_OK, "memory", "the server sets no limit", "");
+	JUDGED(memory, DOCTOR_OK, "the server sets no limit", "");
 	k.full = true;
-	doctor_judge_memory(&k, &f);
-	is(DOCTOR_PROBLEM, "memory",
+	JUDGED(memory, DOCTOR_PROBLEM,
 	    "full: the server refuses to store more, so no lock can be "
 	    "acquired",
 	    advice);
@@ -515,48 +470,40 @@ TEST(memory_is_unknown_unlimited_nearly_full_or_full)
 TEST(connections_are_judged_only_if_both_numbers_are_known)
 {
 	k.clients_limit = 10;
-	doctor_judge_clients(&k, &f);
-	is(DOCTOR_UNKNOWN, "clients", HIDDEN("CONFIG GET, INFO"), "");
+	JUDGED(clients, DOCTOR_UNKNOWN, HIDDEN("CONFIG GET, INFO"), "");
 	k.clients = 0;
-	doctor_judge_clients(&k, &f);
-	is(DOCTOR_OK, "clients", "0 of 10 connections are used", "");
+	JUDGED(clients, DOCTOR_OK, "0 of 10 connections are used", "");
+	k.clients = 9;
+	JUDGED(clients, DOCTOR_WARNING, "9 of 10 connections are used",
+	    "raise maxclients: each holder and each waiter needs two");
 	k.clients_limit = 0;
-	doctor_judge_clients(&k, &f);
-	is(DOCTOR_UNKNOWN, "clients", HIDDEN("CONFIG GET, INFO"), "");
+	JUDGED(clients, DOCTOR_UNKNOWN, HIDDEN("CONFIG GET, INFO"), "");
 }
 
 TEST(eviction_is_a_problem_unless_memory_is_known_to_be_unlimited)
 {
-	doctor_judge_eviction(&k, &f);
-	is(DOCTOR_UNKNOWN, "eviction", HIDDEN("CONFIG GET, INFO"),
+	JUDGED(eviction, DOCTOR_UNKNOWN, HIDDEN("CONFIG GET, INFO"),
 	    "maxmemory-policy must be noeviction" IF_A_CACHE);
 	SET(policy, "volatile-ttl");
-	doctor_judge_eviction(&k, &f);
-	is(DOCTOR_PROBLEM, "eviction",
+	JUDGED(eviction, DOCTOR_PROBLEM,
 	    "volatile-ttl: the server may forget who holds a lock",
 	    "set maxmemory-policy to noeviction" IN_SETTINGS IF_A_CACHE);
 	k.memory_limit = 0;
 	k.configurable = true;
-	doctor_judge_eviction(&k, &f);
-	is(DOCTOR_WARNING, "eviction",
+	JUDGED(eviction, DOCTOR_WARNING,
 	    "volatile-ttl, but no memory limit is set yet",
 	    "CONFIG SET maxmemory-policy noeviction" PERMANENT IF_A_CACHE);
 	SET(policy, "noeviction");
-	doctor_judge_eviction(&k, &f);
-	is(DOCTOR_OK, "eviction", "noeviction", "");
+	JUDGED(eviction, DOCTOR_OK, "noeviction", "");
 }
 
 TEST(a_server_that_keeps_its_data_on_disk_needs_no_settings)
 {
 	SET(kind, "kvrocks");
-	doctor_judge_memory(&k, &f);
-	is(DOCTOR_OK, "memory", "the server sets no limit", "");
-	doctor_judge_eviction(&k, &f);
-	is(DOCTOR_OK, "eviction", "none: the data is on disk", "");
-	doctor_judge_persistence(&k, &f);
-	is(DOCTOR_OK, "persistence", "the data is on disk", "");
-	doctor_judge_snapshots(&k, &f);
-	is(DOCTOR_OK, "snapshots", "none are scheduled", "");
+	JUDGED(memory, DOCTOR_OK, "the server sets no limit", "");
+	JUDGED(eviction, DOCTOR_OK, "none: the data is on disk", "");
+	JUDGED(persistence, DOCTOR_OK, "the data is on disk", "");
+	JUDGED(snapshots, DOCTOR_OK, "none are scheduled", "");
 }
 
 #define LOGS_LATE(setting)                                                    \
@@ -571,15 +518,13 @@ TEST(a_log_is_durable_only_if_every_write_waits_for_the_disk)
 	assert_false(doctor_is_durable(&k));
 	SET(append_only, "yes");
 	SET(fsync_pauses, "yes");
-	doctor_judge_persistence(&k, &f);
-	is(DOCTOR_WARNING, "persistence",
+	JUDGED(persistence, DOCTOR_WARNING,
 	    LOGS_LATE("no-appendfsync-on-rewrite"),
 	    "set no-appendfsync-on-rewrite no" IN_SETTINGS WAITS);
 	SET(fsync_pauses, "no");
 	SET(fsync, "everysec");
 	k.configurable = true;
-	doctor_judge_persistence(&k, &f);
-	is(DOCTOR_WARNING, "persistence", LOGS_LATE("appendfsync everysec"),
+	JUDGED(persistence, DOCTOR_WARNING, LOGS_LATE("appendfsync everysec"),
 	    "CONFIG SET appendfsync always" PERMANENT WAITS);
 }
 
@@ -593,35 +538,29 @@ TEST(without_a_log_commands_overlap_until_the_next_renewal_has_stopped_one)
 	doctor_judge_persistence(&k, &f);
 	assert_int_equal(f.level, DOCTOR_UNKNOWN);
 	SET(append_only, "no");
-	doctor_judge_persistence(&k, &f);
-	is(DOCTOR_WARNING, "persistence",
+	JUDGED(persistence, DOCTOR_WARNING,
 	    "none: a restart forgets all locks and queues", advice);
 	SET(save, "3600 1");
-	doctor_judge_persistence(&k, &f);
-	is(DOCTOR_WARNING, "persistence",
+	JUDGED(persistence, DOCTOR_WARNING,
 	    "snapshots only: a restart forgets the latest locks", advice);
 }
 
 TEST(snapshots_are_a_warning_if_their_failure_stops_writes)
 {
-	doctor_judge_snapshots(&k, &f);
-	is(DOCTOR_UNKNOWN, "snapshots", HIDDEN("CONFIG GET"),
+	JUDGED(snapshots, DOCTOR_UNKNOWN, HIDDEN("CONFIG GET"),
 	    "unless stop-writes-on-bgsave-error is no, one that fails stops "
 	    "all running jobs");
 	k.save_known = true;
 	SET(stops_writes, "yes");
-	doctor_judge_snapshots(&k, &f);
-	is(DOCTOR_OK, "snapshots", "none are scheduled", "");
+	JUDGED(snapshots, DOCTOR_OK, "none are scheduled", "");
 	SET(save, "3600 1");
-	doctor_judge_snapshots(&k, &f);
-	is(DOCTOR_WARNING, "snapshots",
+	JUDGED(snapshots, DOCTOR_WARNING,
 	    "with stop-writes-on-bgsave-error, one that fails, as on a full "
 	    "disk, stops all running jobs",
 	    "set stop-writes-on-bgsave-error no" IN_SETTINGS
 	    "; monitor rdb_last_bgsave_status instead");
 	SET(stops_writes, "no");
-	doctor_judge_snapshots(&k, &f);
-	is(DOCTOR_OK, "snapshots", "one that fails does not stop writes", "");
+	JUDGED(snapshots, DOCTOR_OK, "one that fails does not stop writes", "");
 }
 
 TEST(a_voter_of_unknown_age_is_a_warning)
@@ -752,7 +691,7 @@ TEST(each_missing_right_is_named_for_the_subcommands_that_use_it)
 	};
 	char commands[64], *rest, *command;
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		rest = commands;
 		snprintf(commands, sizeof(commands), "%s", rows[i].commands);
 		while ((command = strsep(&rest, " ")) != NULL)

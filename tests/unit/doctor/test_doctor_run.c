@@ -18,7 +18,6 @@
 #define REPLY(request, text) { .to = (request), .reply = (text) }
 #define SETTING(name, value) REPLY("CONFIG GET " name, "[" name " '" value "']")
 #define INFO(text) REPLY("INFO", "$" text)
-#define CLOSES(request) { .to = (request), .closes = true }
 
 /* ------------------------------------------------------------------ */
 /* A kind of lock whose operations end as they are told to. */
@@ -278,8 +277,7 @@ static const struct examination interruptions[] = {
 	{ .rules = { CLOSES("CONFIG"), CLOSES("INFO") },
 	    .check = "run",
 	    .finding = "ok: ..." },
-	{ .rules = { { .to = "TIME", .reply = "['1000' '0']", .once = true },
-	      CLOSES("TIME") },
+	{ .rules = { ONCE("TIME", "['1000' '0']"), CLOSES("TIME") },
 	    STOPPED,
 	    .finding = CLOSED },
 	{ .rules = { CLOSES("INFO"), CLOSES("PING") },

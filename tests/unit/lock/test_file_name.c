@@ -2,13 +2,9 @@
 /* suite: tier=quick area=backends sanitized limit=60 */
 #include "lock/file/file_name.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/error/limits.h"
 
@@ -25,19 +21,15 @@ both_ways(const char *name, const char *file)
 	assert_string_equal(file_name_lock(back, file), name);
 }
 
-static void
-usual_names_are_names_of_files(void **state)
+TEST(usual_names_are_names_of_files)
 {
-	(void)state;
 	both_ways("backup", "backup");
 	both_ways("db:1 x.y~", "db:1 x.y~");
 	both_ways("\xc3\xa9\n*", "\xc3\xa9\n*");
 }
 
-static void
-what_no_file_can_be_called_is_encoded(void **state)
+TEST(what_no_file_can_be_called_is_encoded)
 {
-	(void)state;
 	both_ways("a/b", "a%2Fb");
 	both_ways("/", "%2F");
 	both_ways(".", "%2E");
@@ -47,15 +39,13 @@ what_no_file_can_be_called_is_encoded(void **state)
 	both_ways("%2F", "%252F");
 }
 
-static void
-other_files_stand_for_their_own_name(void **state)
+TEST(other_files_stand_for_their_own_name)
 {
 	static const char *const files[] = { ".", "..", ".hidden", "100%",
 		"a%2fb", "%41", "a%2Eb", "%2", "%" };
 	char name[NAME_MAX + 1];
 
-	(void)state;
-	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+	for (size_t i = 0; i < COUNT(files); i++)
 		assert_string_equal(file_name_lock(name, files[i]), files[i]);
 }
 
@@ -70,10 +60,8 @@ last_file_is(const char *name, int count, const char *path)
 	assert_string_equal(names.paths[count - 1], path);
 }
 
-static void
-an_encoded_name_has_its_literal_file_too_if_there_can_be_one(void **state)
+TEST(an_encoded_name_has_its_literal_file_too_if_there_can_be_one)
 {
-	(void)state;
 	last_file_is("backup", 1, "/d/backup");
 	last_file_is(".app.lock", 2, "/d/.app.lock");
 	last_file_is("50%", 2, "/d/50%");
@@ -83,13 +71,11 @@ an_encoded_name_has_its_literal_file_too_if_there_can_be_one(void **state)
 	last_file_is(".a/b", 1, "/d/%2Ea%2Fb");
 }
 
-static void
-the_longest_names_are_not_cut(void **state)
+TEST(the_longest_names_are_not_cut)
 {
 	char name[LIMIT_NAME + 1] = "", file[NAME_MAX + 1] = "";
 	struct file_names names;
 
-	(void)state;
 	memset(file, 'x', NAME_MAX);
 	both_ways(file, file);
 	memset(name, '/', LIMIT_NAME);
@@ -97,17 +83,4 @@ the_longest_names_are_not_cut(void **state)
 	assert_int_equal(strlen(names.paths[0]), 3 + 3 * LIMIT_NAME);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(usual_names_are_names_of_files),
-		cmocka_unit_test(what_no_file_can_be_called_is_encoded),
-		cmocka_unit_test(other_files_stand_for_their_own_name),
-		cmocka_unit_test(
-		    an_encoded_name_has_its_literal_file_too_if_there_can_be_one),
-		cmocka_unit_test(the_longest_names_are_not_cut),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

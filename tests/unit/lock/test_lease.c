@@ -3,9 +3,9 @@
 #include "lock/lease.h"
 
 #include "base/time/schedule.h"
+#include "cmocka/test.h"
 #include "lock/lock.h"
 #include "redis/topology/failover.h"
-#include "cmocka/test.h"
 
 #define DEFAULT .default_ttl = true, .renewed = true
 #define CONFIGURED .renewed = true

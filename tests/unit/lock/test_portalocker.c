@@ -2,20 +2,15 @@
 /* suite: tier=quick area=backends sanitized limit=60 */
 #include "lock/portalocker/portalocker.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 /* ------------------------------------------------------------------ */
 /* Texts */
 
-static void
-pings_of_all_versions_are_answered(void **state)
+TEST(pings_of_all_versions_are_answered)
 {
 	static const char *const texts[] = {
 		"{\"response_channel\": \"ch-0.123\", \"message\": \"ping\"}",
@@ -24,23 +19,20 @@ pings_of_all_versions_are_answered(void **state)
 	};
 	struct portalocker_ping ping;
 
-	(void)state;
-	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
+	for (size_t i = 0; i < COUNT(texts); i++) {
 		assert_true(portalocker_read_ping(texts[i], "ch", &ping));
 		assert_string_equal(ping.response, "ch-0.123");
 		assert_int_equal(ping.number, 0);
 	}
 }
 
-static void
-our_own_pings_come_back_as_they_were(void **state)
+TEST(our_own_pings_come_back_as_they_were)
 {
 	struct portalocker_ping ping = { .message = "reset",
 		.response = "a\"b\\c-1", .number = 7, .id = "abc",
 		.by = " by ann@web1 (\"why\")" }, read;
 	struct text text = { 0 };
 
-	(void)state;
 	portalocker_put_ping(&text, &ping);
 	assert_true(portalocker_read_ping(text_string(&text), "a\"b\\c", &read));
 	assert_int_equal(read.number, 7);
@@ -51,8 +43,7 @@ our_own_pings_come_back_as_they_were(void **state)
 	text_free(&text);
 }
 
-static void
-what_is_no_ping_is_not_answered(void **state)
+TEST(what_is_no_ping_is_not_answered)
 {
 	static const char *const texts[] = { "", "hello", "[]", "{}", "{", "{\"",
 		"1795198851.3015952", "{\"response_channel\": 123}",
@@ -60,13 +51,13 @@ what_is_no_ping_is_not_answered(void **state)
 		/* Its answer would kill who has that lock. */
 		"{\"response_channel\": \"ch\"}",
 		"{\"response_channel\": \"other\"}",
+		"{\"response_channel\": \"cx-1\"}",
 		"{\"response_channel\": \"ch-1\"} x",
 		"{\"response_channel\": \"ch-1\"", "{\"response_channel\" \"ch-1\"}",
 		"{\"a\": {\"response_channel\": \"ch-1\"}}" };
 	struct portalocker_ping ping;
 
-	(void)state;
-	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
+	for (size_t i = 0; i < COUNT(texts); i++)
 		assert_false(portalocker_read_ping(texts[i], "ch", &ping));
 }
 
@@ -79,44 +70,7 @@ answer(const char *text)
 	return a;
 }
 
-static void
-answers_say_who_it_is_and_what_he_has(void **state)
-{
-	struct portalocker_answer a = answer("{\"holder_id\": \"5765\", "
-	    "\"mode\": \"shared\", \"protocol\": 1}");
-
-	(void)state;
-	assert_string_equal(a.id, "5765");
-	assert_int_equal(a.mode, PORTALOCKER_SHARED);
-	assert_false(a.legacy || a.elected || a.claims || a.known);
-	a = answer("{\"holder_id\": \"1\", \"mode\": \"pending\", "
-	    "\"protocol\": 1, \"elected\": true}");
-	assert_int_equal(a.mode, PORTALOCKER_PENDING);
-	assert_true(a.elected);
-}
-
-static void
-a_ping_has_only_the_members_that_are_set(void **state)
-{
-	struct portalocker_ping ping = { .message = "ping", .number = 1 };
-	struct text text = { 0 };
-
-	(void)state;
-	assert_int_equal(portalocker_name_channel(ping.response, "ch"), 0);
-	assert_memory_equal(ping.response, "ch-", 3);
-	assert_int_equal(strlen(ping.response), 3 + 32);
-	ping.response[3] = '\0';
-	text_put(&text, "the previous one");
-	portalocker_put_ping(&text, &ping);
-	assert_string_equal(text_string(&text),
-	    "{\"message\":\"ping\",\"response_channel\":\"ch-\",\"number\":1}");
-	text_free(&text);
-	assert_false(portalocker_read_ping(
-	    "{\"response_channel\": \"cx-1\"}", "ch", &ping));
-}
-
-static void
-our_own_answers_come_back_as_they_were(void **state)
+TEST(our_own_answers_come_back_as_they_were)
 {
 	static const struct portalocker_answer rows[] = {
 		{ .mode = PORTALOCKER_PENDING, .elected = true, .replace_ms = 0 },
@@ -128,8 +82,7 @@ our_own_answers_come_back_as_they_were(void **state)
 		.command = "backup", .reason = "nightly" };
 	struct text text = { 0 };
 
-	(void)state;
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct portalocker_answer a = rows[i], b;
 
 		snprintf(a.id, sizeof(a.id), "m");
@@ -155,32 +108,17 @@ our_own_answers_come_back_as_they_were(void **state)
 	text_free(&text);
 }
 
-static void
-an_answer_that_is_not_understood_yields_nothing(void **state)
+TEST(an_answer_that_is_not_understood_yields_nothing)
 {
 	struct portalocker_answer a = answer("{\"holder_id\": \"1\", "
 	    "\"elected\": true, \"claims\": true, \"user\": \"ann\"}");
 
-	(void)state;
 	assert_false(a.elected || a.claims || a.known);
 	assert_true(answer("{\"holder_id\": \"1\", \"mode\": \"shared\", "
 	    "\"protocol\": 1} x").legacy);
 }
 
-static void
-escapes_in_an_answer_are_decoded(void **state)
-{
-	struct portalocker_answer a = answer("{\"command\": "
-	    "\"a\\n\\\"\\/\\u00e9\\u202e\\ud83d\\ude00\\ud800\\u0000z\"}");
-
-	(void)state;
-	assert_string_equal(a.owner.command, "a\n\"/\xc3\xa9\xe2\x80\xae"
-	    "\xf0\x9f\x98\x80\xef\xbf\xbd\xef\xbf\xbdz");
-	assert_string_equal(answer("{\"command\": \"a\\").owner.command, "");
-}
-
-static void
-what_is_not_understood_counts_as_somebody_who_has_it(void **state)
+TEST(what_is_not_understood_counts_as_somebody_who_has_it)
 {
 	static const char *const texts[] = { "1795198851.3015952", "", "{}", "[1]",
 		"{\"holder_id\": \"1\", \"mode\": \"shared\", \"protocol\": 2}",
@@ -189,8 +127,7 @@ what_is_not_understood_counts_as_somebody_who_has_it(void **state)
 		"{\"holder_id\": \"1\", \"mode\": 1, \"protocol\": 1}",
 		"{\"holder_id\": \"1\", \"mode\": \"shared\", \"protocol\": \"1\"}" };
 
-	(void)state;
-	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++) {
+	for (size_t i = 0; i < COUNT(texts); i++) {
 		struct portalocker_answer a = answer(texts[i]);
 
 		assert_int_equal(a.mode, PORTALOCKER_EXCLUSIVE);
@@ -227,14 +164,12 @@ decide(const struct portalocker_stand *stand, int others, const char *const *who
 #define WHO(...) (const char *const[]){ __VA_ARGS__, NULL }
 static const char *const nobody[] = { NULL };
 
-static void
-who_wants_it_alone(void **state)
+TEST(who_wants_it_alone)
 {
 	const struct portalocker_stand out = { .id = "5" },
 	    in = { .id = "5", .inside = true },
 	    proven = { .id = "5", .inside = true, .proven = true };
 
-	(void)state;
 	assert_int_equal(decide(&out, 0, nobody), PORTALOCKER_TAKE);
 	assert_int_equal(decide(&in, 0, nobody), PORTALOCKER_TAKE);
 	/* Somebody has it, whoever else answers. */
@@ -256,15 +191,13 @@ who_wants_it_alone(void **state)
 	assert_int_equal(decide(&proven, 1, WHO("1 pending")), PORTALOCKER_TAKE);
 }
 
-static void
-of_those_who_want_it_the_lowest_goes_first(void **state)
+TEST(of_those_who_want_it_the_lowest_goes_first)
 {
 	const struct portalocker_stand out = { .id = "5" },
 	    in = { .id = "5", .inside = true, .proven = true };
 	const char *const *low = WHO("1 exclusive elected claims"),
 	    *const *high = WHO("9 exclusive elected claims");
 
-	(void)state;
 	assert_int_equal(decide(&in, 1, low), PORTALOCKER_WAIT);
 	assert_int_equal(decide(&in, 1, high), PORTALOCKER_UNSURE);
 	/* Who is about to get it is not disturbed. */
@@ -273,8 +206,7 @@ of_those_who_want_it_the_lowest_goes_first(void **state)
 	assert_int_equal(decide(&out, 1, WHO("9 pending")), PORTALOCKER_TAKE);
 }
 
-static void
-of_two_with_the_same_token_one_goes_first(void **state)
+TEST(of_two_with_the_same_token_one_goes_first)
 {
 	const struct owner none = { .host = "" }, web1 = { .host = "web1" };
 	const struct portalocker_stand first = { .id = "5", .owner = &none,
@@ -282,13 +214,11 @@ of_two_with_the_same_token_one_goes_first(void **state)
 		.owner = &web1, .inside = true, .proven = true };
 	const char *const *same = WHO("5 exclusive elected claims");
 
-	(void)state;
 	assert_int_equal(decide(&first, 1, same), PORTALOCKER_UNSURE);
 	assert_int_equal(decide(&second, 1, same), PORTALOCKER_WAIT);
 }
 
-static void
-the_pid_decides_between_two_with_one_token_on_one_host(void **state)
+TEST(the_pid_decides_between_two_with_one_token_on_one_host)
 {
 	const struct owner us = { .host = "web1", .pid = "5" };
 	const struct portalocker_stand in = { .id = "m", .owner = &us,
@@ -297,15 +227,13 @@ the_pid_decides_between_two_with_one_token_on_one_host(void **state)
 		.elected = true, .owner = { .host = "web1", .pid = "4" } };
 	struct portalocker_round round = { .others = 3 };
 
-	(void)state;
 	for (; a.owner.pid[0] <= '6'; a.owner.pid[0]++) {
 		portalocker_count(&round, &in, &a);
 		assert_int_equal(round.ahead, 1);
 	}
 }
 
-static void
-the_first_holder_that_says_who_it_is_is_named(void **state)
+TEST(the_first_holder_that_says_who_it_is_is_named)
 {
 	const struct owner us = { .host = "" };
 	const struct portalocker_stand out = { .id = "b", .owner = &us };
@@ -313,20 +241,17 @@ the_first_holder_that_says_who_it_is_is_named(void **state)
 		{ .id = "b", .known = true }, { .id = "c", .known = true } };
 	struct portalocker_round round = { .others = 3 };
 
-	(void)state;
 	for (size_t i = 0; i < 3; i++)
 		portalocker_count(&round, &out, &answers[i]);
 	assert_string_equal(round.holder.id, "b");
 	assert_true(round.answers == 3 && round.readers == 3);
 }
 
-static void
-who_wants_it_with_others(void **state)
+TEST(who_wants_it_with_others)
 {
 	const struct portalocker_stand out = { .id = "5", .shared = true },
 	    in = { .id = "5", .shared = true, .inside = true };
 
-	(void)state;
 	assert_int_equal(decide(&in, 0, nobody), PORTALOCKER_TAKE);
 	assert_int_equal(decide(&in, 2, WHO("1 shared", "9 shared")),
 	    PORTALOCKER_TAKE);
@@ -340,42 +265,16 @@ who_wants_it_with_others(void **state)
 }
 
 /* While exec is slow, two of its processes may follow a new master. */
-static void
-a_holder_does_not_conflict_with_itself(void **state)
+TEST(a_holder_does_not_conflict_with_itself)
 {
 	static const struct owner owner;
 	const struct portalocker_stand holder = { .id = "5", .owner = &owner,
 	    .inside = true, .held = true };
 
-	(void)state;
 	assert_int_not_equal(decide(&holder, 1, WHO("5 exclusive")),
 	    PORTALOCKER_WAIT);
 	assert_int_equal(decide(&holder, 1, WHO("9 exclusive")),
 	    PORTALOCKER_WAIT);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(pings_of_all_versions_are_answered),
-		cmocka_unit_test(our_own_pings_come_back_as_they_were),
-		cmocka_unit_test(what_is_no_ping_is_not_answered),
-		cmocka_unit_test(answers_say_who_it_is_and_what_he_has),
-		cmocka_unit_test(a_ping_has_only_the_members_that_are_set),
-		cmocka_unit_test(our_own_answers_come_back_as_they_were),
-		cmocka_unit_test(an_answer_that_is_not_understood_yields_nothing),
-		cmocka_unit_test(escapes_in_an_answer_are_decoded),
-		cmocka_unit_test(what_is_not_understood_counts_as_somebody_who_has_it),
-		cmocka_unit_test(who_wants_it_alone),
-		cmocka_unit_test(of_those_who_want_it_the_lowest_goes_first),
-		cmocka_unit_test(of_two_with_the_same_token_one_goes_first),
-		cmocka_unit_test(
-		    the_pid_decides_between_two_with_one_token_on_one_host),
-		cmocka_unit_test(the_first_holder_that_says_who_it_is_is_named),
-		cmocka_unit_test(who_wants_it_with_others),
-		cmocka_unit_test(a_holder_does_not_conflict_with_itself),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -3,17 +3,13 @@
 #include "lock/token.h"
 
 #include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 static int next_error; /* of getrandom(), or 0 */
 
@@ -27,12 +23,10 @@ getrandom(void *buffer, size_t size, unsigned flags)
 	return -1;
 }
 
-static void
-a_token_is_32_hex_digits(void **state)
+TEST(a_token_is_32_hex_digits)
 {
 	char token[TOKEN_SIZE + 1];
 
-	(void)state;
 	memset(token, '#', sizeof(token));
 	assert_int_equal(token_random(token), 0);
 	assert_int_equal(strspn(token, "0123456789abcdef"), TOKEN_SIZE - 1);
@@ -40,13 +34,11 @@ a_token_is_32_hex_digits(void **state)
 	assert_int_equal(token[TOKEN_SIZE], '#');
 }
 
-static void
-no_digit_of_a_token_is_constant(void **state)
+TEST(no_digit_of_a_token_is_constant)
 {
 	char first[TOKEN_SIZE], next[TOKEN_SIZE];
 	int differs[TOKEN_SIZE - 1] = { 0 };
 
-	(void)state;
 	assert_int_equal(token_random(first), 0);
 	for (int i = 0; i < 200; i++) {
 		assert_int_equal(token_random(next), 0);
@@ -60,13 +52,11 @@ no_digit_of_a_token_is_constant(void **state)
 }
 
 /* As many random bits as digits say: none of them repeats another one. */
-static void
-no_digit_of_a_token_follows_from_another(void **state)
+TEST(no_digit_of_a_token_follows_from_another)
 {
 	char next[TOKEN_SIZE];
 	int differs[TOKEN_SIZE - 1][TOKEN_SIZE - 1] = { 0 };
 
-	(void)state;
 	for (int n = 0; n < 200; n++) {
 		assert_int_equal(token_random(next), 0);
 		for (int i = 0; i < TOKEN_SIZE - 1; i++)
@@ -78,12 +68,10 @@ no_digit_of_a_token_follows_from_another(void **state)
 			assert_true(differs[i][j]);
 }
 
-static void
-a_plain_token_has_letters_digits_and_four_signs(void **state)
+TEST(a_plain_token_has_letters_digits_and_four_signs)
 {
 	char longest[TOKEN_MAX + 1];
 
-	(void)state;
 	memset(longest, 'x', sizeof(longest));
 	assert_true(token_is_plain("aZ09._:-", 8));
 	assert_true(token_is_plain("a b", 1));
@@ -95,10 +83,8 @@ a_plain_token_has_letters_digits_and_four_signs(void **state)
 		assert_false(token_is_plain(sign, 1));
 }
 
-static void
-a_token_is_listed_only_as_a_whole_entry(void **state)
+TEST(a_token_is_listed_only_as_a_whole_entry)
 {
-	(void)state;
 	assert_true(token_is_listed("ab", "ab"));
 	assert_true(token_is_listed("ab,cd,ef", "ab"));
 	assert_true(token_is_listed("ab,cd,ef", "cd"));
@@ -111,12 +97,10 @@ a_token_is_listed_only_as_a_whole_entry(void **state)
 	assert_false(token_is_listed("", ""));
 }
 
-static void
-a_token_is_random_after_a_signal_and_refused_without_randomness(void **state)
+TEST(a_token_is_random_after_a_signal_and_refused_without_randomness)
 {
 	char token[TOKEN_SIZE];
 
-	(void)state;
 	next_error = EINTR;
 	assert_int_equal(token_random(token), 0);
 	next_error = ENOSYS;
@@ -124,19 +108,4 @@ a_token_is_random_after_a_signal_and_refused_without_randomness(void **state)
 	assert_int_equal(errno, ENOSYS);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_token_is_32_hex_digits),
-		cmocka_unit_test(no_digit_of_a_token_is_constant),
-		cmocka_unit_test(no_digit_of_a_token_follows_from_another),
-		cmocka_unit_test(
-		    a_plain_token_has_letters_digits_and_four_signs),
-		cmocka_unit_test(a_token_is_listed_only_as_a_whole_entry),
-		cmocka_unit_test(
-		    a_token_is_random_after_a_signal_and_refused_without_randomness),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -4,22 +4,23 @@
  * not run, so nothing is locked and no server is contacted.
  *
  * Steps of use: calls_set_up() and calls_tear_down() around the group, which
- * then runs in a directory of its own; CHECK_CALLS() or call_parse() in a test.
+ * then runs in a directory of its own; CALLS_TEST(), or CHECK_CALLS() or
+ * call_parse() in a test.
  * In all texts, "~" stands for that directory.
  */
 #ifndef CALL_H
 #define CALL_H
 
-#include <ftw.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cmocka/scratch_directory.h"
 #include "cmocka/test.h"
 
+#include "base/error/status.h"
 #include "base/message.h"
 #include "base/text/text.h"
 #include "forms.h"
@@ -40,13 +41,14 @@ struct call {
 	const char *result; /* the description of a valid call; NULL: empty */
 	int status;
 	const char *said; /* all messages, without "netflock: "; NULL: none */
+	/* In place of these two: the message that ends in status 64, or 78. */
+	const char *usage_error, *config_error;
 };
 
 typedef void call_describer(struct text *out);
 
 static struct options *parsed;
 static struct text call_messages;
-static char call_directory[PATH_MAX];
 static bool call_terminals[3];
 
 /* In place of the C library's, so that no test needs a pseudo-terminal. */
@@ -79,7 +81,7 @@ write_file(const char *path, const char *content)
 	FILE *file = fopen(path, "w");
 
 	assert_non_null(file);
-	call_replace(&text, content, "~", call_directory);
+	call_replace(&text, content, "~", scratch_path);
 	fputs(text_string(&text), file);
 	assert_int_equal(fclose(file), 0);
 	text_free(&text);
@@ -133,7 +135,7 @@ call_split(const char *line, char **argv)
 		line += len + (quoted ? 2 : 0);
 		line += *line == ' ';
 		text_empty(&word);
-		call_replace(&word, next, "~", call_directory);
+		call_replace(&word, next, "~", scratch_path);
 		snprintf(next, word.len + 1, "%s", text_string(&word));
 		name = strspn(next, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_");
 		if (argc == 0 && name > 1 && next[name] == '=') {
@@ -180,7 +182,7 @@ differs(const char *label, const char *actual, const char *expected)
 	struct text text = { 0 };
 	bool different;
 
-	call_replace(&text, actual, call_directory, "~");
+	call_replace(&text, actual, scratch_path, "~");
 	if (expected == NULL)
 		expected = "";
 	different = strcmp(text_string(&text), expected) != 0;
@@ -191,13 +193,28 @@ differs(const char *label, const char *actual, const char *expected)
 	return different;
 }
 
+/* CALL, with the status and the message that its kind of error implies. */
+static inline struct call
+call_expand(struct call call)
+{
+	if (call.usage_error != NULL) {
+		call.status = STATUS_USAGE;
+		call.said = call.usage_error;
+	} else if (call.config_error != NULL) {
+		call.status = STATUS_CONFIG;
+		call.said = call.config_error;
+	}
+	return call;
+}
+
 /* DESCRIBE, or NULL, may add to the messages. */
 static inline void
 check_calls(const struct call *calls, size_t count, call_describer *describe)
 {
 	int wrong = 0;
 
-	for (const struct call *c = calls; c < calls + count; c++) {
+	for (size_t i = 0; i < count; i++) {
+		const struct call call = call_expand(calls[i]), *c = &call;
 		struct text result = { 0 };
 		int status = call_parse(c);
 
@@ -217,37 +234,29 @@ check_calls(const struct call *calls, size_t count, call_describer *describe)
 
 #define CHECK_CALLS(calls, describe) check_calls(calls, COUNT(calls), describe)
 
+/* Define the test NAME, which checks the calls that follow DESCRIBE. */
+#define CALLS_TEST(name, describe, ...)                             \
+	TEST(name)                                                  \
+	{                                                           \
+		static const struct call calls[] = { __VA_ARGS__ }; \
+                                                                    \
+		CHECK_CALLS(calls, describe);                       \
+	}
+
 static inline int
 calls_set_up(void **state)
 {
-	const char *tmp = getenv("TMPDIR");
-
-	(void)state;
 	umask(077);
 	message_divert(call_take_message, NULL);
-	snprintf(call_directory, sizeof(call_directory), "%s/call.XXXXXX",
-	    tmp != NULL ? tmp : "/tmp");
-	return mkdtemp(call_directory) == NULL || chdir(call_directory) == -1 ||
-	       getcwd(call_directory, sizeof(call_directory)) == NULL;
-}
-
-static inline int
-call_remove(const char *path, const struct stat *st, int type, struct FTW *at)
-{
-	(void)st;
-	(void)type;
-	(void)at;
-	return remove(path);
+	return scratch_enter(state);
 }
 
 static inline int
 calls_tear_down(void **state)
 {
-	(void)state;
 	options_free(parsed);
 	text_free(&call_messages);
-	return chdir("/") == -1 ||
-	       nftw(call_directory, call_remove, 8, FTW_DEPTH | FTW_PHYS) != 0;
+	return scratch_leave(state);
 }
 
 #endif

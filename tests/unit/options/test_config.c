@@ -3,17 +3,14 @@
 #include "options/inner.h"
 
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "cmocka/scratch_directory.h"
+#include "cmocka/test.h"
 
 #include "base/error/failure.h"
 #include "base/error/status.h"
@@ -58,10 +55,8 @@ value(enum options_id id)
 		assert_int_equal(why.status, STATUS_CONFIG); \
 	} while (0)
 
-static void
-values_are_read_with_their_lines(void **state)
+TEST(values_are_read_with_their_lines)
 {
-	(void)state;
 	assert_int_equal(parse("# the site's\n\nurl = redis://db1\n"
 			       "  ttl=1m  \n\tnonblock\t=\tyes\r\n"
 			       "wait-all = no\nsignal = INT"),
@@ -79,7 +74,6 @@ values_are_read_with_their_lines(void **state)
 	assert_int_equal(value(OPTION_KILL_AFTER)->line, 0);
 }
 
-#define COUNT(rows) (sizeof(rows) / sizeof((rows)[0]))
 #define BOM "\xef\xbb\xbf"
 #define NBSP "\xc2\xa0"
 #define LEFT "\xe2\x80\x9c"
@@ -102,8 +96,7 @@ assert_readings(const struct reading *rows, size_t count)
 	}
 }
 
-static void
-a_value_keeps_the_signs_that_its_kind_allows(void **state)
+TEST(a_value_keeps_the_signs_that_its_kind_allows)
 {
 #define KEEPS(key, id, text) { key " = " text "\n", OPTION_##id, text }
 	static const struct reading rows[] = {
@@ -133,12 +126,10 @@ a_value_keeps_the_signs_that_its_kind_allows(void **state)
 		KEEPS("prefix", PREFIX, "\xe2\x80\xa0p\xe2\x80\xa0"),
 	};
 
-	(void)state;
 	assert_readings(rows, COUNT(rows));
 }
 
-static void
-lines_are_read_as_people_type_them(void **state)
+TEST(lines_are_read_as_people_type_them)
 {
 	static const struct reading rows[] = {
 		{ BOM "ttl = 1m", OPTION_TTL, "1m" },
@@ -184,18 +175,15 @@ lines_are_read_as_people_type_them(void **state)
 		{ "timeout = 1m", OPTION_WAIT, "1m" },
 	};
 
-	(void)state;
 	assert_readings(rows, COUNT(rows));
 }
 
-static void
-booleans_have_several_spellings(void **state)
+TEST(booleans_have_several_spellings)
 {
 	static const char *const words[] = { "No", "YES", "false", "True", "OFF",
 		"on # a", "0", "\"1\"" };
 	char line[80];
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(words); i++) {
 		snprintf(line, sizeof(line), "nonblock = %s", words[i]);
 		assert_int_equal(parse(line), 0);
@@ -206,14 +194,12 @@ booleans_have_several_spellings(void **state)
 	}
 }
 
-static void
-every_kind_of_line_end_counts_once(void **state)
+TEST(every_kind_of_line_end_counts_once)
 {
 	static const char *const files[] = { "# a\n\nttl = 1m\n",
 		"# a\r\n\r\nttl = 1m\r\n", "# a\r\rttl = 1m\r",
 		"# a\r\r\n\r\r\nttl = 1m\r\r\n", "# a\n# b\rttl = 1m\r\n" };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(files); i++) {
 		assert_int_equal(parse(files[i]), 0);
 		assert_int_equal(value(OPTION_TTL)->number, 60000);
@@ -221,12 +207,10 @@ every_kind_of_line_end_counts_once(void **state)
 	}
 }
 
-static void
-what_is_ambiguous_is_refused(void **state)
+TEST(what_is_ambiguous_is_refused)
 {
 #define QUOTES ": one pair of quotes must enclose the whole value"
 #define SECTION "]: the only one is [netflock]"
-	(void)state;
 	REFUSES("ttl = \"1m", "FILE:1: ttl" QUOTES);
 	REFUSES("ttl = \"1m'", "FILE:1: ttl" QUOTES);
 	REFUSES("url = \"redis://:a\"b@h\"", "FILE:1: url" QUOTES);
@@ -256,13 +240,11 @@ what_is_ambiguous_is_refused(void **state)
 	REFUSES("reason = \"\"", "FILE:1: reason has no value");
 }
 
-static void
-utf16_is_refused_by_name(void **state)
+TEST(utf16_is_refused_by_name)
 {
 	static const char *const files[] = { "\xff\xfe#\0a\0", "\xfe\xff\0#\0a",
 		"#\0a\0b\0", "\0#\0a\0b" };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(files); i++) {
 		assert_int_equal(parse_bytes(files[i], 6), -1);
 		assert_string_equal(
@@ -270,32 +252,28 @@ utf16_is_refused_by_name(void **state)
 	}
 }
 
-static void
-nothing_is_a_file_too(void **state)
+TEST(nothing_is_a_file_too)
 {
-	(void)state;
 	assert_int_equal(parse(""), 0);
 	assert_int_equal(parse("\n\n   \n# only this"), 0);
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
 		assert_int_equal(value(id)->line, 0);
 }
 
-static void
-every_option_that_may_stand_there_is_a_key(void **state)
+TEST(every_option_that_may_stand_there_is_a_key)
 {
 	static const char *const samples[] = { "30s", "/x", "3", "TERM", "kill",
 		"x", "redis://db1", "json", "wait", "netflock" };
 	const char *name;
 	char line[80];
 
-	(void)state;
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		bool good = false;
 
 		if (!options_table_in_file(id))
 			continue;
 		name = options_table_name(id);
-		for (size_t i = 0; i < sizeof(samples) / sizeof(*samples);
+		for (size_t i = 0; i < COUNT(samples);
 		     i++) {
 			snprintf(line, sizeof(line), "%s = %s", name + 2,
 			    options_table[id].value ? samples[i] : "yes");
@@ -307,14 +285,12 @@ every_option_that_may_stand_there_is_a_key(void **state)
 	}
 }
 
-static void
-no_other_option_is_a_key(void **state)
+TEST(no_other_option_is_a_key)
 {
 	const char *name;
 	char line[80];
 	int count = 0;
 
-	(void)state;
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		if (options_table[id].words == NULL ||
 		    options_table_in_file(id))
@@ -328,10 +304,8 @@ no_other_option_is_a_key(void **state)
 	assert_true(count >= 12);
 }
 
-static void
-what_is_wrong_is_said_with_its_line(void **state)
+TEST(what_is_wrong_is_said_with_its_line)
 {
-	(void)state;
 	REFUSES("ttl = 5x", "FILE:1: ttl: invalid duration '5x' (use w, d, "
 			    "h, m, s or ms, as in 1h30m)");
 	REFUSES("\n\nttl = 400d\n",
@@ -345,10 +319,8 @@ what_is_wrong_is_said_with_its_line(void **state)
 	    "FILE:3: ttl is already set in line 1");
 }
 
-static void
-a_key_that_there_is_not_is_named_and_the_one_that_was_meant(void **state)
+TEST(a_key_that_there_is_not_is_named_and_the_one_that_was_meant)
 {
-	(void)state;
 	REFUSES("tll = 5s", "FILE:1: unknown key 'tll' (did you mean 'ttl'?)");
 	REFUSES("Kill_aftr = 5s",
 	    "FILE:1: unknown key 'Kill_aftr' (did you mean 'kill-after'?)");
@@ -362,20 +334,16 @@ a_key_that_there_is_not_is_named_and_the_one_that_was_meant(void **state)
 	    "FILE:1: dump-options is for the command line only");
 }
 
-static void
-what_one_call_is_to_do_does_not_stand_in_a_file(void **state)
+TEST(what_one_call_is_to_do_does_not_stand_in_a_file)
 {
-	(void)state;
 	REFUSES("force = yes", "FILE:1: force is for the command line only");
 	REFUSES("no-fork = yes",
 	    "FILE:1: no-fork is not possible: netflock must keep running to "
 	    "renew the lock");
 }
 
-static void
-what_may_be_a_password_is_not_shown(void **state)
+TEST(what_may_be_a_password_is_not_shown)
 {
-	(void)state;
 	REFUSES("redis://:secret@db1",
 	    "FILE:1: expected KEY = VALUE, or # comment");
 	REFUSES("redis://:secret=@db1",
@@ -396,51 +364,23 @@ what_may_be_a_password_is_not_shown(void **state)
 	    "FILE:1: log: invalid form 'redis://...' (use text or json)");
 }
 
-static void
-a_nul_byte_is_refused(void **state)
+TEST(a_nul_byte_is_refused)
 {
-	(void)state;
 	assert_int_equal(parse_bytes("\nttl = 1m\0\n", 11), -1);
 	assert_string_equal(why.text, "FILE:2: the file contains a NUL byte");
 }
 
 /* ------------------------------------------------------------------ */
 
-static char path[200];
-
-static int
-make_file(void **state)
-{
-	const char *tmp = getenv("TMPDIR");
-	int fd;
-
-	(void)state;
-	snprintf(path, sizeof(path), "%s/config.XXXXXX", tmp ? tmp : "/tmp");
-	fd = mkstemp(path);
-	if (fd == -1)
-		return -1;
-	close(fd);
-	return 0;
-}
-
-static int
-remove_file(void **state)
-{
-	(void)state;
-	return unlink(path);
-}
+static const char path[] = "conf";
 
 /* Read the file with this in it. */
 static int
 read_file(const char *bytes, size_t len, mode_t mode)
 {
-	int fd, result;
+	int result;
 
-	assert_int_equal(chmod(path, 0600), 0);
-	fd = open(path, O_WRONLY | O_TRUNC);
-	assert_int_equal(write(fd, bytes, len), len);
-	fchmod(fd, mode);
-	close(fd);
+	scratch_write_bytes(path, mode, bytes, len);
 	config = (struct options_file){ 0 };
 	result = options_file_read(&config, path, true, &why);
 	options_file_free(&config);
@@ -453,13 +393,11 @@ read_text(const char *bytes, mode_t mode)
 	return read_file(bytes, strlen(bytes), mode);
 }
 
-static void
-a_password_makes_the_file_a_secret(void **state)
+TEST(a_password_makes_the_file_a_secret)
 {
 	static const char secret[] = "ttl = 1m\nurl = redis://u:word@db1\n";
 	static const char open[] = "url = redis://u@db1\n";
 
-	(void)state;
 	assert_int_equal(read_text(secret, 0600), 0);
 	assert_int_equal(read_text(secret, 0400), 0);
 	assert_int_equal(read_text(secret, 0644), -1);
@@ -476,47 +414,33 @@ a_password_makes_the_file_a_secret(void **state)
 	assert_int_equal(read_text("# redis://u:word@db1\n", 0644), 0);
 }
 
-static void
-a_file_that_others_write_is_refused(void **state)
+TEST(a_file_that_others_write_is_refused)
 {
-	(void)state;
 	assert_int_equal(read_text("ttl = 1m\n", 0666), -1);
 	assert_non_null(strstr(why.text, "can be written by others: chmod "
 					 "go-w"));
 	assert_int_equal(read_text("ttl = 1m\n", 0646), -1);
 }
 
-static void
-a_long_file_is_refused(void **state)
+TEST(a_long_file_is_refused)
 {
 	static char bytes[OPTIONS_FILE_MAX + 1];
 
-	(void)state;
 	memset(bytes, '\n', sizeof(bytes));
 	assert_int_equal(read_file(bytes, OPTIONS_FILE_MAX, 0600), 0);
 	assert_int_equal(read_file(bytes, sizeof(bytes), 0600), -1);
 	assert_non_null(strstr(why.text, "is longer than 64 KiB"));
 }
 
-static void
-a_file_that_cannot_be_opened_is_no_missing_one(void **state)
+TEST(a_file_that_cannot_be_opened_is_no_missing_one)
 {
-	char loop[sizeof(path) + 8];
-	int result;
-
-	(void)state;
-	snprintf(loop, sizeof(loop), "%s.loop", path);
-	assert_int_equal(symlink(loop, loop), 0);
-	result = options_file_read(&config, loop, false, &why);
-	unlink(loop);
-	assert_int_equal(result, -1);
+	assert_int_equal(symlink("loop", "loop"), 0);
+	assert_int_equal(options_file_read(&config, "loop", false, &why), -1);
 	assert_int_equal(why.status, STATUS_CONFIG);
 }
 
-static void
-a_missing_file_is_empty_if_it_need_not_be_there(void **state)
+TEST(a_missing_file_is_empty_if_it_need_not_be_there)
 {
-	(void)state;
 	config = (struct options_file){ 0 };
 	assert_int_equal(
 	    options_file_read(&config, "/nowhere/x", false, &why), 0);
@@ -535,37 +459,4 @@ a_missing_file_is_empty_if_it_need_not_be_there(void **state)
 	options_file_free(&config);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest parsing[] = {
-		cmocka_unit_test(values_are_read_with_their_lines),
-		cmocka_unit_test(a_value_keeps_the_signs_that_its_kind_allows),
-		cmocka_unit_test(lines_are_read_as_people_type_them),
-		cmocka_unit_test(booleans_have_several_spellings),
-		cmocka_unit_test(every_kind_of_line_end_counts_once),
-		cmocka_unit_test(what_is_ambiguous_is_refused),
-		cmocka_unit_test(utf16_is_refused_by_name),
-		cmocka_unit_test(nothing_is_a_file_too),
-		cmocka_unit_test(every_option_that_may_stand_there_is_a_key),
-		cmocka_unit_test(no_other_option_is_a_key),
-		cmocka_unit_test(what_is_wrong_is_said_with_its_line),
-		cmocka_unit_test(
-		    a_key_that_there_is_not_is_named_and_the_one_that_was_meant),
-		cmocka_unit_test(
-		    what_one_call_is_to_do_does_not_stand_in_a_file),
-		cmocka_unit_test(what_may_be_a_password_is_not_shown),
-		cmocka_unit_test(a_nul_byte_is_refused),
-		cmocka_unit_test(
-		    a_missing_file_is_empty_if_it_need_not_be_there),
-	};
-	const struct CMUnitTest reading[] = {
-		cmocka_unit_test(a_password_makes_the_file_a_secret),
-		cmocka_unit_test(a_file_that_others_write_is_refused),
-		cmocka_unit_test(a_long_file_is_refused),
-		cmocka_unit_test(a_file_that_cannot_be_opened_is_no_missing_one),
-	};
-	int failed = cmocka_run_group_tests(parsing, NULL, NULL);
-
-	return failed + cmocka_run_group_tests(reading, make_file, remove_file);
-}
+RUN_TESTS(.before_all = scratch_enter, .after_all = scratch_leave)

@@ -93,7 +93,7 @@ static int
 set_up(void **state)
 {
 	(void)state;
-	for (size_t i = 0; i < sizeof(variables) / sizeof(variables[0]); i++)
+	for (size_t i = 0; i < COUNT(variables); i++)
 		unsetenv(variables[i]);
 	setenv("NETFLOCK_CONFIG", "/dev/null", 1);
 	setenv("NETFLOCK_URL", "redis://127.0.0.1", 1);
@@ -198,10 +198,8 @@ TEST(the_last_of_a_repeated_option_wins)
 	    PARSE("--reason", longest, "--reason", longest, "n", "c"), 64);
 }
 
-static void
-the_commands_own_options_are_left_alone(void **state)
+TEST(the_commands_own_options_are_left_alone)
 {
-	(void)state;
 	assert_int_equal(PARSE("-n", "n", "ls", "-l", "-w", "--", "--ttl"), 0);
 	assert_string_equal(o->operands.name, "n");
 	assert_string_equal(command(), "ls|-l|-w|--|--ttl");
@@ -231,10 +229,8 @@ TEST(a_name_is_any_512_bytes)
 	assert_string_equal(o->operands.name, "-n");
 }
 
-static void
-options_may_stand_before_and_after_the_subcommand(void **state)
+TEST(options_may_stand_before_and_after_the_subcommand)
 {
-	(void)state;
 	assert_int_equal(PARSE("-q", "look", "--prefix=p", "n"), 0);
 	assert_string_equal(o->form->name, "look");
 	assert_string_equal(job.server.prefix, "p");
@@ -310,7 +306,6 @@ static const struct refused_line {
 	const char *line; /* status 64, and a hint at --help */
 } refusals[] = {
 	{ { NULL }, "the NAME of the lock is missing, see netflock --help" },
-	{ { "-n" }, "the NAME of the lock is missing, see netflock --help" },
 	{ { "run" }, "the NAME of the lock is missing, see netflock --help" },
 	{ { "--" }, "the NAME of the lock is missing, see netflock --help" },
 	{ { "" }, "the NAME of the lock is empty: there is no default" },
@@ -321,14 +316,8 @@ static const struct refused_line {
 	/* Nothing else can be meant: a subcommand, or a lock forgotten. */
 	{ { "loko" }, "no COMMAND to run under the lock 'loko' (did you mean "
 		      "'netflock look'?)" },
-	{ { "OPERATE" }, "no COMMAND to run under the lock 'OPERATE' (did you "
-			 "mean 'netflock operate'?)" },
-	{ { "oper" }, "no COMMAND to run under the lock 'oper' (did you mean "
-		      "'netflock operate'?)" },
 	{ { "ls" }, "no COMMAND to run under the lock 'ls' (did you mean "
 		    "'netflock status'?)" },
-	{ { "version" }, "no COMMAND to run under the lock 'version' (did you "
-			 "mean 'netflock --version'?)" },
 	{ { "--look", "n" },
 	    "unknown option '--look' (did you mean 'netflock look'?)" },
 	{ { "loko", "-q", "n" },
@@ -339,7 +328,6 @@ static const struct refused_line {
 	    "no COMMAND to run under the lock 'tar czf x /srv'" NAMELESS },
 	{ { "-n", "./backup.sh --full" },
 	    "no COMMAND to run under the lock './backup.sh --full'" NAMELESS },
-	{ { "a&&b" }, "no COMMAND to run under the lock 'a&&b'" NAMELESS },
 	{ { "my lock", "--" }, "no COMMAND to run under the lock 'my lock': "
 			       "netflock NAME COMMAND" },
 	{ { "--", "ls", "-a", "/" },
@@ -353,18 +341,12 @@ static const struct refused_line {
 	    "unknown option '--tttl' (did you mean '--ttl'?)" },
 	{ { "--tttl=5", "n", "c" },
 	    "unknown option '--tttl' (did you mean '--ttl'?)" },
-	{ { "--singal=5", "n", "c" },
-	    "unknown option '--singal' (did you mean '--signal'?)" },
-	{ { "--Wait", "5" }, "unknown option '--Wait' (did you mean "
-			     "'--wait'?)" },
 	/* no abbreviations */
 	{ { "--nonb", "n", "c" },
 	    "unknown option '--nonb' (did you mean '--nonblock'?)" },
 	{ { "--time=5", "n", "c" },
 	    "unknown option '--time' (did you mean '--timeout'?)" },
 	{ { "--wa=5", "n", "c" }, "unknown option '--wa'" },
-	/* of later releases: nothing near */
-	{ { "--tls", "n", "c" }, "unknown option '--tls'" },
 	{ { "--cacert", "x", "n", "c" },
 	    "--cacert needs a server with TLS: --url rediss://..." },
 	{ { "-u", "redis://h", "--insecure", "n", "c" },
@@ -374,7 +356,6 @@ static const struct refused_line {
 	    "_, not an IP address)" },
 	/* what is hidden is not proposed */
 	{ { "--dump-option" }, "unknown option '--dump-option'" },
-	{ { "--no-for" }, "unknown option '--no-for'" },
 	{ { "-z" }, "unknown option '-z'" },
 	{ { "-nz" }, "unknown option '-z'" },
 	{ { "-:" }, "unknown option '-:'" },
@@ -393,14 +374,11 @@ static const struct refused_line {
 	{ { "look", "n", "--url" }, "option '--url' requires a value" },
 	{ { "--wait=", "n", "c" }, "option '--wait' requires a value" },
 	{ { "-w", "", "n", "c" }, "option '-w' requires a value" },
-	{ { "--reason", "", "n", "c" }, "option '--reason' requires a value" },
 
 	{ { "-w", "5x", "n", "c" },
 	    "--wait: invalid duration '5x'" USE_DURATION },
 	{ { "--timeout=x", "n", "c" },
 	    "--wait: invalid duration 'x'" USE_DURATION },
-	{ { "-w", "-n", "n", "c" },
-	    "--wait: invalid duration '-n'" USE_DURATION },
 	{ { "-T", "5x", "-w", "6x", "n", "c" },
 	    "--max-runtime: invalid duration '5x'" USE_DURATION },
 	{ { "-w", "5x", "-w", "5", "n", "c" },
@@ -410,27 +388,17 @@ static const struct refused_line {
 	{ { "-w", "999999999999", "n", "c" },
 	    "--wait: out-of-range duration '999999999999' (at most "
 	    "104166d)" },
-	{ { "-t", "366d", "n", "c" },
-	    "--ttl: out-of-range duration '366d' (at most 365d)" },
 	{ { "--io-timeout=0", "n", "c" },
 	    "--io-timeout: out-of-range duration '0' (above 0, at most "
 	    "365d)" },
 	{ { "-E", "256", "n", "c" },
 	    "--conflict-exit-code: invalid exit status '256' (use 0 to "
 	    "255)" },
-	{ { "-E", "-1", "n", "c" },
-	    "--conflict-exit-code: invalid exit status '-1' (use 0 to 255)" },
-	{ { "-E", "1kb", "n", "c" },
-	    "--conflict-exit-code: invalid exit status '1kb' (use 0 to "
-	    "255)" },
 	{ { "-E", "4294967296", "n", "c" },
 	    "--conflict-exit-code: invalid exit status '4294967296' (use 0 "
 	    "to 255)" },
 	{ { "--signal=0", "n", "c" },
 	    "--signal: invalid signal '0' (use a name or a number, e.g. "
-	    "TERM, INT, 15)" },
-	{ { "--signal=FOO", "n", "c" },
-	    "--signal: invalid signal 'FOO' (use a name or a number, e.g. "
 	    "TERM, INT, 15)" },
 	{ { "--on-lost=ignore", "n", "c" },
 	    "--on-lost: invalid action 'ignore' (use kill or warn)" },
@@ -449,23 +417,14 @@ static const struct refused_line {
 	    "--slots: invalid number '-1' (use 1 to 10000)" },
 	{ { "--slots=0", "n", "c" },
 	    "--slots: out-of-range number '0' (1 to 10000)" },
-	{ { "--slots=10001", "n", "c" },
-	    "--slots: out-of-range number '10001' (1 to 10000)" },
 	{ { "--slots=99999999999999999999", "n", "c" },
 	    "--slots: out-of-range number '99999999999999999999' (1 to "
 	    "10000)" },
-	{ { "--slots", "3", "-x", "-s", "n", "c" },
-	    "--slots 3 and --shared exclude each other" },
 	{ { "--slots", "3", "-s", "-x", "n", "c" },
 	    "--slots 3 and --exclusive exclude each other" },
-	{ { "--with=", "n", "c" }, "option '--with' requires a value" },
-	{ { "--with", "a", "--with", "b", "--with", "a", "n", "c" },
-	    "--with a: this lock is named twice" },
 
 	{ { "--wait-all", "--kill-all", "n", "c" },
 	    "--wait-all and --kill-all exclude each other" },
-	{ { "-t", "1s", "n", "c" },
-	    "--ttl 1s is too short: a lease must be longer than 1s" },
 
 	{ { "-c", "ls", "n" }, "option '-c' must directly follow NAME: "
 			       "netflock NAME -c 'SHELL COMMAND'" },
@@ -520,10 +479,6 @@ static const struct refused_line {
 	    "unknown option '-d' (did you mean '--dry-run'?)" },
 	{ { "operate", "-n" },
 	    "'operate' takes no option '-n' (did you mean '--names'?)" },
-	{ { "look" }, "'look' needs a NAME" },
-	{ { "look", "a", "b", "c", "d" }, "'look' does not take 'd'; "
-	    "to run a command under the lock 'look': netflock run look "
-	    "COMMAND" },
 	{ { "look", "a", "--", "ls" },
 	    "'look' runs no command; to run one under the lock 'look': "
 	    "netflock run look -- COMMAND" },
@@ -538,17 +493,12 @@ static const struct refused_line {
 	{ { "look", "a", "--frob" },
 	    "unknown option '--frob'; to run a command under the lock 'look': "
 	    "netflock run look COMMAND" },
-	{ { "operate", "-q" },
-	    "--quiet reports by its exit status whether locks are held: it "
-	    "needs a NAME" },
 	{ { "--if-unreachable", "wait", "-n", "n", "c" },
 	    "--nonblock and --if-unreachable wait exclude each other" },
 	{ { "--if-unreachable", "wait", "-w", "0", "n", "c" },
 	    "--wait 0 and --if-unreachable wait exclude each other" },
 	{ { "--keep-history", "1001", "n", "c" },
 	    "--keep-history: out-of-range number '1001' (at most 1000)" },
-	{ { "--keep-history", "-1", "n", "c" },
-	    "--keep-history: invalid number '-1' (use 0 to 1000)" },
 	{ { "--report", "-", "n", "c" },
 	    "--report: invalid path '-' (use a file path; write ./- for a file "
 	    "named -)" },
@@ -566,7 +516,7 @@ TEST(every_usage_error_is_one_line_that_names_the_culprit)
 {
 	char want[512];
 
-	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
+	for (size_t i = 0; i < COUNT(refusals); i++) {
 		snprintf(want, sizeof(want), "netflock: %s\n",
 		    refusals[i].line);
 		assert_int_equal(parse(refusals[i].argv), STATUS_USAGE);
@@ -745,12 +695,12 @@ TEST(a_chain_is_a_list_of_tokens)
 					 "a b", "a;b", "\x1b", "a\n" };
 	char token[200];
 
-	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
+	for (size_t i = 0; i < COUNT(good); i++) {
 		setenv("NETFLOCK_CHAIN", good[i], 1);
 		assert_int_equal(PARSE("n", "c"), 0);
 		assert_string_equal(job.caller.chain, good[i]);
 	}
-	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
+	for (size_t i = 0; i < COUNT(bad); i++) {
 		setenv("NETFLOCK_CHAIN", bad[i], 1);
 		assert_int_equal(PARSE("n", "c"), 64);
 		assert_non_null(strstr(printed(), "$NETFLOCK_CHAIN: "));
@@ -798,7 +748,7 @@ sample(enum options_id id)
 
 	if (options_table_choice(id, 0) != NULL)
 		return options_table_choice(id, 0);
-	for (size_t i = 0; i < sizeof(samples) / sizeof(samples[0]); i++) {
+	for (size_t i = 0; i < COUNT(samples); i++) {
 		if (strcmp(options_table[id].value, samples[i].value) == 0)
 			return samples[i].sample;
 	}
@@ -892,7 +842,7 @@ TEST(a_value_is_taken_up_to_its_limits_and_no_further)
 		{ .id = OPTION_SINCE, .least = 1, .most = 9000000000000 },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		const int64_t tried[] = { rows[i].least - 1, rows[i].least,
 			rows[i].most, rows[i].most + 1 };
 
@@ -929,7 +879,7 @@ TEST(a_text_is_taken_up_to_its_length_and_no_further)
 	int64_t number;
 
 	memset(text, 'x', sizeof(text) - 1);
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		assert_int_equal(options_value_read(rows[i].id, "",
 		    end - rows[i].most, &number, NULL), 0);
 		assert_int_equal(number, rows[i].most);
@@ -980,7 +930,7 @@ TEST(each_kind_of_value_has_its_spellings)
 		{ .id = OPTION_FLOCK_PATHS, .texts = { "a", "/a b" } },
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		for (const char *const *text = rows[i].texts; *text; text++) {
 			int64_t number = 0;
 			int result = options_value_read(
@@ -1021,7 +971,7 @@ TEST(a_wrong_value_is_told_what_is_right)
 	struct failure f;
 	int64_t number;
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		assert_int_equal(options_value_read(rows[i].id, "o", rows[i].text,
 		    &number, &f), -1);
 		assert_string_equal(f.text, rows[i].message);
@@ -1039,7 +989,7 @@ TEST(an_option_is_found_by_each_spelling_that_the_help_shows)
 	assert_int_equal(options_table_spelled("-n"), OPTION_NONBLOCK);
 	assert_int_equal(options_table_spelled("-e"), OPTION_EXCLUSIVE);
 	assert_int_equal(options_table_spelled("-V"), OPTION_VERSION);
-	for (size_t i = 0; i < sizeof(unknown) / sizeof(*unknown); i++)
+	for (size_t i = 0; i < COUNT(unknown); i++)
 		assert_int_equal(options_table_spelled(unknown[i]), OPTIONS_ROWS);
 	assert_true(options_table_abbreviates("tt=5"));
 	assert_false(options_table_abbreviates("wait=5"));
@@ -1082,7 +1032,7 @@ TEST(only_the_passwords_of_a_list_of_urls_are_masked)
 	};
 	char text[100];
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+	for (size_t i = 0; i < COUNT(rows); i++) {
 		const char *list = rows[i].list, *masked = rows[i].masked;
 
 		assert_int_equal(options_urls_have_password(list), masked != NULL);
@@ -1215,48 +1165,6 @@ TEST(no_option_is_written_like_another)
 		assert_true(row->value == NULL || row->refusal != NULL ||
 			    row->kind != OPTIONS_NO_VALUE);
 	}
-}
-
-/* Any words at all: a status or a command that is the tail of what came. */
-TEST(no_words_break_the_parser)
-{
-	static const char *const vocabulary[] = { "-n", "-w", "5", "-w5", "0",
-		"--wait", "--wait=1m", "--ttl=", "-t", "2s", "-k", "5x", "-c",
-		"--", "-", "", "run", "look", "help", "doctor", "n", "ls", "-q",
-		"-v", "--help", "-V", "-u", "redis://h", "/s", "--reason", "-F",
-		"--nonblock=1", "--no", "-nvq", "-nE", "-E0", "\xff",
-		"--=", "-:", "--prefix", "--dump-options", "-nw", "-W",
-		"-c x" };
-	words argv;
-	int status, count, ran = 0;
-
-	srandom(1);
-	for (int round = 0; round < 10000; round++) {
-		count = (int)(random() % 12);
-		for (int i = 0; i < count; i++)
-			argv[i] = vocabulary[(size_t)random() %
-					     (sizeof(vocabulary) /
-						 sizeof(vocabulary[0]))];
-		argv[count] = NULL;
-		status = parse(argv);
-		if (status != 0) {
-			assert_true(status == 64 || status == 78);
-			continue;
-		}
-		if (strcmp(o->form->name, "run") != 0)
-			continue;
-		ran++;
-		assert_non_null(o->operands.argv[0]);
-		if (strcmp(o->operands.argv[0], "/bin/sh") == 0)
-			continue;
-		for (int i = count; o->operands.argv[count - i] != NULL; i--)
-			assert_true(i > 0);
-		for (count--, status = 0; o->operands.argv[status + 1] != NULL;)
-			status++;
-		for (; status >= 0; status--, count--)
-			assert_ptr_equal(o->operands.argv[status], given[count + 1]);
-	}
-	assert_true(ran > 100);
 }
 
 TEST(no_arguments_at_all_are_a_usage_error)

@@ -196,161 +196,130 @@ describe_page(struct text *out)
 	"Usage: | Explain | Example: netflock " SHOWN_MESSAGES \
 	" | Exit status: 0 64 71 | man netflock"
 
-static const struct call pages[] = {
-	{ .line = "--help", .result = OVERVIEW },
-	{ .line = "help", .result = OVERVIEW },
-	{ .line = "--help nightly backup", .result = OVERVIEW },
-	{ .line = "-V -h --dump-options", .result = OVERVIEW },
-	{ .line = "help run",
-	    .result = RUN_HEAD SHOWN_REQUEST
-	    "Running the command: -c --schedule --attempts --grace "
-	    "--rerun --once-per --if-unreachable --fallback -T "
-	    "--wait-all --kill-all --scrub-env --ready --report "
-	    "--keep-history --keep-summary --keep-output -o | Locking "
-	    "a descriptor: --name --unlock | Running a crontab: "
-	    "--crontab --as-cron --loop --dry-run | Pausing scheduled "
-	    "jobs: --pause --resume | " SHOWN_STOP
-	    "Which holder: --token " SHOWN_CLIENT("# # netflock") RUN_EXIT
-	    "man netflock" },
-	{ .line = "help pause",
-	    .result = "Usage: or: | Pause NAME | The --pause --resume "
-		      "--reason -u -h" SERVER "Exit status: 0 1 " FAILURES
-		      "Example: netflock | man netflock" },
-	{ .line = "help crontab",
-	    .result = "Usage: or: | Run Call crontab. job | The "
-		      "--crontab --as-cron --loop --dry-run --rerun "
-		      "--grace --attempts --keep-output -u -v -h" SERVER
-		      "Exit status: 0 1 " FAILURES
-		      "Example: netflock | man netflock-crontab" },
-	{ .line = "status -h",
-	    .result =
-		"Usage: | Show With | Output: --json | Inspecting "
-		"locks: --watch --interval --names | Checking jobs: "
-		"--all --check --max-age --prometheus | Which locks: "
-		"--match " SHOWN_CLIENT("netflock") "Exit status: 0 1 " FAILURES
-						    "man netflock-status" },
-	{ .line = "help reset",
-	    .result = "Usage: | Take The when | Waiting: -w --reason | "
-		      "Releasing the lock: --signal-expire | Resetting "
-		      "locks: --now --waiters | Retiring jobs: "
-		      "--retire | Which holder: --token " SHOWN_CLIENT(
-			  "netflock") "Exit status: 0 1 64 69 70 71 75 77 78 | "
-				      "man netflock-status" },
-	{ .line = "help acquire",
-	    .result =
-		"Usage: | Acquire Give and for | " SHOWN_REQUEST SHOWN_STOP
-		"Keeping the lock for a script: --pid | Fence number: "
-		"--fence | Which holder: --token " SHOWN_CLIENT(
-		    "token") "Exit status: 0 64 69 70 71 75 76 77 78 | "
-			     "man netflock-scripts" },
-	{ .line = "help renew",
-	    .result = "Usage: | Extend | The -t --wait-replicas | "
-		      "Extending the lease: --add " SHOWN_CLIENT(
-			  "netflock") "Exit status: 0 1 " FAILURES
-				      "man netflock-scripts" },
-	{ .line = "help doctor",
-	    .result = "Usage: | Check | The -t --wait-replicas | "
-		      "Output: --json | Examining: --fallback "
-		      "--show-config " SHOWN_CLIENT(
-			  "netflock") "Exit status: 0 1 64 70 71 78 | "
-				      "man netflock-doctor" },
-	{ .line = "help history",
-	    .result = "Usage: | Show | Output: --json | Which runs: "
-		      "--failed --since --output " SHOWN_CLIENT(
-			  "netflock") "Exit status: 0 " FAILURES
-				      "man netflock-status" },
-	{ .line = "help help", .result = HELP_PAGE },
-	{ .line = "help --help", .result = HELP_PAGE },
-	{ .line = "help -h", .result = HELP_PAGE },
-};
+CALLS_TEST(each_page_has_its_groups_options_and_statuses_in_order,
+    describe_page, { .line = "--help", .result = OVERVIEW },
+    { .line = "help", .result = OVERVIEW },
+    { .line = "--help nightly backup", .result = OVERVIEW },
+    { .line = "-V -h --dump-options", .result = OVERVIEW },
+    { .line = "help run",
+	.result = RUN_HEAD SHOWN_REQUEST
+	"Running the command: -c --schedule --attempts --grace "
+	"--rerun --once-per --if-unreachable --fallback -T "
+	"--wait-all --kill-all --scrub-env --ready --report "
+	"--keep-history --keep-summary --keep-output -o | Locking "
+	"a descriptor: --name --unlock | Running a crontab: "
+	"--crontab --as-cron --loop --dry-run | Pausing scheduled "
+	"jobs: --pause --resume | " SHOWN_STOP
+	"Which holder: --token " SHOWN_CLIENT("# # netflock") RUN_EXIT
+	"man netflock" },
+    { .line = "help pause",
+	.result = "Usage: or: | Pause NAME | The --pause --resume "
+		  "--reason -u -h" SERVER "Exit status: 0 1 " FAILURES
+		  "Example: netflock | man netflock" },
+    { .line = "help crontab",
+	.result = "Usage: or: | Run Call crontab. job | The "
+		  "--crontab --as-cron --loop --dry-run --rerun "
+		  "--grace --attempts --keep-output -u -v -h" SERVER
+		  "Exit status: 0 1 " FAILURES
+		  "Example: netflock | man netflock-crontab" },
+    { .line = "status -h",
+	.result = "Usage: | Show With | Output: --json | Inspecting "
+		  "locks: --watch --interval --names | Checking jobs: "
+		  "--all --check --max-age --prometheus | Which locks: "
+		  "--match " SHOWN_CLIENT(
+		      "netflock") "Exit status: 0 1 " FAILURES
+				  "man netflock-status" },
+    { .line = "help reset",
+	.result = "Usage: | Take The when | Waiting: -w --reason | "
+		  "Releasing the lock: --signal-expire | Resetting "
+		  "locks: --now --waiters | Retiring jobs: "
+		  "--retire | Which holder: --token " SHOWN_CLIENT(
+		      "netflock") "Exit status: 0 1 64 69 70 71 75 77 78 | "
+				  "man netflock-status" },
+    { .line = "help acquire",
+	.result = "Usage: | Acquire Give and for | " SHOWN_REQUEST SHOWN_STOP
+		  "Keeping the lock for a script: --pid | Fence number: "
+		  "--fence | Which holder: --token " SHOWN_CLIENT(
+		      "token") "Exit status: 0 64 69 70 71 75 76 77 78 | "
+			       "man netflock-scripts" },
+    { .line = "help renew",
+	.result = "Usage: | Extend | The -t --wait-replicas | "
+		  "Extending the lease: --add " SHOWN_CLIENT(
+		      "netflock") "Exit status: 0 1 " FAILURES
+				  "man netflock-scripts" },
+    { .line = "help doctor",
+	.result = "Usage: | Check | The -t --wait-replicas | "
+		  "Output: --json | Examining: --fallback "
+		  "--show-config " SHOWN_CLIENT(
+		      "netflock") "Exit status: 0 1 64 70 71 78 | "
+				  "man netflock-doctor" },
+    { .line = "help history",
+	.result = "Usage: | Show | Output: --json | Which runs: "
+		  "--failed --since --output " SHOWN_CLIENT(
+		      "netflock") "Exit status: 0 " FAILURES
+				  "man netflock-status" },
+    { .line = "help help", .result = HELP_PAGE },
+    { .line = "help --help", .result = HELP_PAGE },
+    { .line = "help -h", .result = HELP_PAGE })
 
-TEST(each_page_has_its_groups_options_and_statuses_in_order)
-{
-	CHECK_CALLS(pages, describe_page);
-}
-
-TEST(an_option_is_explained_once_for_each_meaning)
-{
-	static const struct call calls[] = {
-		{ .line = "help -w",
-		    .result = "In run: -w In reset: -w In reset-all: -w In "
-			      "acquire: -w | DUR | man netflock" },
-		{ .line = "help -e",
-		    .result = "In run|acquire: -x | man netflock" },
-		{ .line = "help slots",
-		    .result = "In run|acquire: --slots | man netflock" },
-		{ .line = "help json",
-		    .result = "In status|doctor|history: --json | man "
-			      "netflock-status" },
-		{ .line = "help --add",
-		    .result = "In renew: --add | DUR | man netflock-scripts" },
-		{ .line = "help pid",
-		    .result = "In acquire: --pid | Example: token | man "
-			      "netflock-scripts" },
-		{ .line = "help schedule",
-		    .result = "In run: --schedule | CRON netflock | Example: # "
-			      "# netflock | man netflock" },
-		{ .line = "help -u",
-		    .result = "In "
-			      "run|status|reset|reset-all|acquire|renew|"
-			      "release|held|doctor|history: -u | The "
-			      "There | man netflock.conf" },
-	};
-
-	CHECK_CALLS(calls, describe_page);
-}
+CALLS_TEST(an_option_is_explained_once_for_each_meaning, describe_page,
+    { .line = "help -w",
+	.result = "In run: -w In reset: -w In reset-all: -w In "
+		  "acquire: -w | DUR | man netflock" },
+    { .line = "help -e", .result = "In run|acquire: -x | man netflock" },
+    { .line = "help slots",
+	.result = "In run|acquire: --slots | man netflock" },
+    { .line = "help json",
+	.result = "In status|doctor|history: --json | man "
+		  "netflock-status" },
+    { .line = "help --add",
+	.result = "In renew: --add | DUR | man netflock-scripts" },
+    { .line = "help pid",
+	.result = "In acquire: --pid | Example: token | man "
+		  "netflock-scripts" },
+    { .line = "help schedule",
+	.result = "In run: --schedule | CRON netflock | Example: # "
+		  "# netflock | man netflock" },
+    { .line = "help -u",
+	.result = "In "
+		  "run|status|reset|reset-all|acquire|renew|"
+		  "release|held|doctor|history: -u | The "
+		  "There | man netflock.conf" })
 
 #define UNKNOWN "unknown subcommand "
 #define H_IS_HELP \
 	"-h prints this help; to name a server, use --url redis://HOST:PORT"
 
-TEST(an_unknown_topic_is_refused_with_the_nearest_one)
-{
-	static const struct call calls[] = {
-		{ .line = "help -q stauts",
-		    .result = "status 64",
-		    .said = UNKNOWN "'stauts' (did you mean 'status'?)" },
-		{ .line = "help list",
-		    .result = "status 64",
-		    .said = UNKNOWN "'list' (did you mean 'status'?)" },
-		{ .line = "help jiter",
-		    .result = "status 64",
-		    .said = UNKNOWN "'jiter' (did you mean '--jitter'?)" },
-		{ .line = "help expire",
-		    .result = "status 64",
-		    .said = UNKNOWN "'expire' (did you mean '--ttl'?)" },
-		{ .line = "help flock-paths",
-		    .result = "status 64",
-		    .said = UNKNOWN "'flock-paths'" },
-		{ .line = "help zzz",
-		    .result = "status 64",
-		    .said = UNKNOWN "'zzz'" },
-		{ .line = "help --jiter",
-		    .status = 64,
-		    .said =
-			"unknown option '--jiter' (did you mean '--jitter'?)" },
-		{ .line = "help --expire",
-		    .status = 64,
-		    .said =
-			"unknown option '--expire' (did you mean '--ttl'?)" },
-		{ .line = "help -z",
-		    .status = 64,
-		    .said = "unknown option '-z'" },
-		{ .line = "help --dump-option",
-		    .status = 64,
-		    .said = "unknown option '--dump-option'" },
-		{ .line = "help --jitter=1",
-		    .status = 64,
-		    .said = "'help' takes no option '--jitter', see netflock "
-			    "help help" },
-		{ .line = "help --now x",
-		    .status = 64,
-		    .said = "'help' takes no option '--now', see netflock help "
-			    "help" },
-	};
-
-	CHECK_CALLS(calls, describe_page);
-}
+CALLS_TEST(an_unknown_topic_is_refused_with_the_nearest_one, describe_page,
+    { .line = "help -q stauts",
+	.result = "status 64",
+	.said = UNKNOWN "'stauts' (did you mean 'status'?)" },
+    { .line = "help list",
+	.result = "status 64",
+	.said = UNKNOWN "'list' (did you mean 'status'?)" },
+    { .line = "help jiter",
+	.result = "status 64",
+	.said = UNKNOWN "'jiter' (did you mean '--jitter'?)" },
+    { .line = "help expire",
+	.result = "status 64",
+	.said = UNKNOWN "'expire' (did you mean '--ttl'?)" },
+    { .line = "help flock-paths",
+	.result = "status 64",
+	.said = UNKNOWN "'flock-paths'" },
+    { .line = "help zzz", .result = "status 64", .said = UNKNOWN "'zzz'" },
+    { .line = "help --jiter",
+	.usage_error = "unknown option '--jiter' (did you mean '--jitter'?)" },
+    { .line = "help --expire",
+	.usage_error = "unknown option '--expire' (did you mean '--ttl'?)" },
+    { .line = "help -z", .usage_error = "unknown option '-z'" },
+    { .line = "help --dump-option",
+	.usage_error = "unknown option '--dump-option'" },
+    { .line = "help --jitter=1",
+	.usage_error = "'help' takes no option '--jitter', see netflock "
+		       "help help" },
+    { .line = "help --now x",
+	.usage_error = "'help' takes no option '--now', see netflock help "
+		       "help" })
 
 static void
 describe_nothing_of_page(struct text *out)
@@ -362,24 +331,15 @@ describe_nothing_of_page(struct text *out)
 	assert_int_equal(status, 0);
 }
 
-TEST(on_a_terminal_h_before_a_host_is_explained)
-{
-	static const struct call calls[] = {
-		{ .terminal = true, .line = "-h db1", .said = H_IS_HELP },
-		{ .terminal = true,
-		    .line = "-v -h db1 status",
-		    .said = H_IS_HELP },
-		{ .line = "-h db1" },
-		{ .terminal = true, .line = "-h" },
-		{ .terminal = true, .line = "-h -v" },
-		{ .terminal = true, .line = "-h all" },
-		{ .terminal = true, .line = "-h ttl" },
-		{ .terminal = true, .line = "--help db1" },
-		{ .terminal = true, .line = "--version a -h db1" },
-	};
-
-	CHECK_CALLS(calls, describe_nothing_of_page);
-}
+CALLS_TEST(on_a_terminal_h_before_a_host_is_explained, describe_nothing_of_page,
+    { .terminal = true, .line = "-h db1", .said = H_IS_HELP },
+    { .terminal = true, .line = "-v -h db1 status", .said = H_IS_HELP },
+    { .line = "-h db1" }, { .terminal = true, .line = "-h" },
+    { .terminal = true, .line = "-h -v" },
+    { .terminal = true, .line = "-h all" },
+    { .terminal = true, .line = "-h ttl" },
+    { .terminal = true, .line = "--help db1" },
+    { .terminal = true, .line = "--version a -h db1" })
 
 static void
 assert_has(const char *page, const char *text)
@@ -669,32 +629,18 @@ describe_guess(struct text *out)
 		ADD_WORD(out, "lacks a name");
 }
 
-TEST(only_a_word_and_one_name_may_be_a_guessed_subcommand)
-{
-	static const struct call calls[] = {
-		{ .line = "-n stop job", .result = "reset" },
-		{ .line = "run stop job" },
-		{ .line = "-- stop job" },
-		{ .line = "stop -- job" },
-		{ .line = "stop -c job" },
-		{ .terminal = true, .line = "stop job 2h" },
-		{ .terminal = true,
-		    .line = "pause job 2h",
-		    .result = "--pause DUR" },
-		{ .terminal = true, .line = "pause job 2h more" },
-		{ .terminal = true, .line = "pause job soon" },
-		{ .line = "pause job 2h" },
-		{ .line = "tool job", .result = "lacks a name" },
-		{ .line = "cd /srv", .result = "lacks a name" },
-		{ .line = "run A=1 job", .result = "lacks a name" },
-		{ .line = "tool -- job" },
-		{ .line = "cd -c job" },
-		{ .line = "c job" },
-		{ .line = "cdx job" },
-	};
-
-	CHECK_CALLS(calls, describe_guess);
-}
+CALLS_TEST(only_a_word_and_one_name_may_be_a_guessed_subcommand, describe_guess,
+    { .line = "-n stop job", .result = "reset" }, { .line = "run stop job" },
+    { .line = "-- stop job" }, { .line = "stop -- job" },
+    { .line = "stop -c job" }, { .terminal = true, .line = "stop job 2h" },
+    { .terminal = true, .line = "pause job 2h", .result = "--pause DUR" },
+    { .terminal = true, .line = "pause job 2h more" },
+    { .terminal = true, .line = "pause job soon" }, { .line = "pause job 2h" },
+    { .line = "tool job", .result = "lacks a name" },
+    { .line = "cd /srv", .result = "lacks a name" },
+    { .line = "run A=1 job", .result = "lacks a name" },
+    { .line = "tool -- job" }, { .line = "cd -c job" }, { .line = "c job" },
+    { .line = "cdx job" })
 
 /* The hints for the statuses 126 and 127. */
 static void
@@ -712,33 +658,22 @@ describe_hints(struct text *out)
 	" (if '" name "' is the COMMAND, the NAME of the lock is missing: " \
 	"netflock NAME " name " ...)"
 
-TEST(a_command_that_cannot_start_gets_the_likeliest_explanation)
-{
-	static const struct call calls[] = {
-		{ .line = "job c", .result = "126 127" },
-		{ .line = "job 'c -l'", .result = "126 127" NEEDS_C },
-		{ .line = "job -- A=1 c", .result = "126 127" NEEDS_C },
-		{ .line = "job . file",
-		    .result = "126" NEEDS_C " 127" NEEDS_C },
-		{ .line = "tool c",
-		    .result = "126" FORGOT("tool") " 127" FORGOT("tool") },
-		{ .line = "ls c",
-		    .result = "126" FORGOT("ls") " 127" FORGOT("ls") },
-		{ .line = "tool -- c", .result = "126 127" },
-		{ .line = "Unlock -- c", .result = "126 127" },
-		{ .line = "histroy c",
-		    .result = "126 (did you mean 'netflock history'?) 127 (did "
-			      "you mean 'netflock history'?)" },
-		{ .line = "'my job' c", .result = "126 127" },
-		{ .line = "Unlock",
-		    .status = 64,
-		    .said =
-			"no COMMAND to run under the lock 'Unlock' (did you "
-			"mean 'netflock reset' or 'netflock release'?)" },
-	};
-
-	CHECK_CALLS(calls, describe_hints);
-}
+CALLS_TEST(a_command_that_cannot_start_gets_the_likeliest_explanation,
+    describe_hints, { .line = "job c", .result = "126 127" },
+    { .line = "job 'c -l'", .result = "126 127" NEEDS_C },
+    { .line = "job -- A=1 c", .result = "126 127" NEEDS_C },
+    { .line = "job . file", .result = "126" NEEDS_C " 127" NEEDS_C },
+    { .line = "tool c", .result = "126" FORGOT("tool") " 127" FORGOT("tool") },
+    { .line = "ls c", .result = "126" FORGOT("ls") " 127" FORGOT("ls") },
+    { .line = "tool -- c", .result = "126 127" },
+    { .line = "Unlock -- c", .result = "126 127" },
+    { .line = "histroy c",
+	.result = "126 (did you mean 'netflock history'?) 127 (did "
+		  "you mean 'netflock history'?)" },
+    { .line = "'my job' c", .result = "126 127" },
+    { .line = "Unlock",
+	.usage_error = "no COMMAND to run under the lock 'Unlock' (did you "
+		       "mean 'netflock reset' or 'netflock release'?)" })
 
 static const char *
 hint_shell(const char *word)

@@ -418,42 +418,33 @@ TEST(a_descriptor_is_locked_under_its_path_or_the_given_name)
 		{ .line = "--protocol=portalocker --name 'a b' --unlock 20",
 		    .result = "name=a b unlock=1 named=1" },
 		{ .line = "--protocol=portalocker --name 'a b' 20",
-		    .status = 64,
-		    .said = "'a b' cannot be a lock of --protocol portalocker: "
-			    "names must be ASCII, without spaces" },
+		    .usage_error =
+			"'a b' cannot be a lock of --protocol portalocker: "
+			"names must be ASCII, without spaces" },
 		{ .line = "21",
-		    .status = 64,
-		    .said = "cannot lock descriptor 21: it is a pipe" NO_FILE },
+		    .usage_error =
+			"cannot lock descriptor 21: it is a pipe" NO_FILE },
 		{ .line = "--name=a 22",
-		    .status = 64,
-		    .said =
+		    .usage_error =
 			"cannot lock descriptor 22: it is a socket" NO_FILE },
 		{ .line = "24",
-		    .status = 64,
-		    .said = "cannot lock descriptor 24: it is "
-			    "anon_inode:[eventfd]" NO_FILE },
-		{ .line = "23",
-		    .status = 64,
-		    .said = "descriptor 23" NOT_OPEN },
-		{ .line = "200",
-		    .status = 64,
-		    .said = "descriptor 200" NOT_OPEN },
+		    .usage_error = "cannot lock descriptor 24: it is "
+				   "anon_inode:[eventfd]" NO_FILE },
+		{ .line = "23", .usage_error = "descriptor 23" NOT_OPEN },
+		{ .line = "200", .usage_error = "descriptor 200" NOT_OPEN },
 		/* A broken file must not look like a busy lock. */
 		{ .config = "frob = 1",
 		    .line = "20",
-		    .status = 78,
-		    .said = "conf:1: unknown key 'frob'" },
+		    .config_error = "conf:1: unknown key 'frob'" },
 		{ .config = "frob = 1",
 		    .line = "-E78 20",
 		    .status = 70,
 		    .said = "conf:1: unknown key 'frob'" },
 		{ .config = "frob = 1",
 		    .line = "-E78 a c",
-		    .status = 78,
-		    .said = "conf:1: unknown key 'frob'" NOT_RUN },
+		    .config_error = "conf:1: unknown key 'frob'" NOT_RUN },
 		{ .line = "-E64 200",
-		    .status = 64,
-		    .said = "descriptor 200" NOT_OPEN },
+		    .usage_error = "descriptor 200" NOT_OPEN },
 	};
 
 	compare_with("20", "name=~/shared argv=0 summary_ms=-1 full_attempt=1 "
@@ -481,8 +472,8 @@ TEST(a_named_pipe_cannot_be_locked)
 {
 	static const struct call calls[] = {
 		{ .line = "25",
-		    .status = 64,
-		    .said = "cannot lock descriptor 25: it is a pipe" NO_FILE },
+		    .usage_error =
+			"cannot lock descriptor 25: it is a pipe" NO_FILE },
 	};
 
 	assert_int_equal(mkfifo("fifo", 0600), 0);
@@ -502,7 +493,7 @@ TEST(a_deleted_file_keeps_its_name)
 TEST(a_path_of_more_than_512_bytes_ends_in_its_hash)
 {
 	char path[PATH_MAX + 600], expected[PATH_MAX + 600];
-	int len = snprintf(path, sizeof(path), "%s", call_directory);
+	int len = snprintf(path, sizeof(path), "%s", scratch_path);
 
 	while (len < 300) {
 		len += snprintf(path + len, 102, "/%0100d", 0);
@@ -665,99 +656,57 @@ TEST(the_link_uses_no_server_for_an_unlock_or_a_local_path)
 	CHECK_CALLS(calls, describe_job);
 }
 
-static const struct call flock_errors[] = {
-	{ .line = "flock",
-	    .status = 64,
-	    .said = "requires file descriptor, file or directory" },
-	{ .line = "flock -n",
-	    .status = 64,
-	    .said = "requires file descriptor, file or directory" },
-	{ .line = "flock file",
-	    .status = 64,
-	    .said = "bad file descriptor: 'file'" },
-	{ .line = "flock 20x",
-	    .status = 64,
-	    .said = "bad file descriptor: '20x'" },
-	{ .line = "flock ''", .status = 64, .said = "bad file descriptor: ''" },
-	{ .line = "flock -- -2",
-	    .status = 64,
-	    .said = "bad file descriptor: '-2'" },
-	{ .line = "flock 2147483648",
-	    .status = 64,
-	    .said = "bad file descriptor: '2147483648'" },
-	{ .line = "flock --fd x c",
-	    .status = 64,
-	    .said = "bad file descriptor: 'x'" },
-	{ .line = "flock --fd 20",
-	    .status = 64,
-	    .said = "--fd needs a COMMAND" },
-	{ .line = "flock -w '' 20",
-	    .status = 64,
-	    .said = "invalid timeout value: ''" },
-	{ .line = "flock -w 1s 20",
-	    .status = 64,
-	    .said = "invalid timeout value: '1s'" },
-	{ .line = "flock -w -1 20",
-	    .status = 64,
-	    .said = "invalid timeout value: '-1'" },
-	{ .line = "flock -w nan 20",
-	    .status = 64,
-	    .said = "invalid timeout value: 'nan'" },
-	{ .line = "flock -E 256 20",
-	    .status = 64,
-	    .said = "invalid exit code: '256' (use 0 to 255)" },
-	{ .line = "flock -E -1 20",
-	    .status = 64,
-	    .said = "invalid exit code: '-1' (use 0 to 255)" },
-	{ .line = "flock -w",
-	    .status = 64,
-	    .said = "option '-w' requires a value" },
-	{ .line = "flock -n --ttl=1m 20",
-	    .status = 64,
-	    .said = "unknown option '--ttl=1m'" },
-	{ .line = "flock -c x shared",
-	    .status = 64,
-	    .said = "unknown option '-c'" },
-	{ .line = "flock shared -c",
-	    .status = 64,
-	    .said = "option '-c' requires a value" },
-	{ .line = "flock shared -c x y",
-	    .status = 64,
-	    .said = "option '-c' takes exactly one argument, but 'y' "
-		    "follows: quote the whole shell command" },
-	{ .line = "flock -oF shared c",
-	    .status = 64,
-	    .said = "the --no-fork and --close options are incompatible" },
-	{ .line = "flock --fcntl 20",
-	    .status = 64,
-	    .said = "option '--fcntl" RANGE },
-	{ .line = "flock --start 1 shared c",
-	    .status = 64,
-	    .said = "option '--start" RANGE },
-	{ .line = "flock -u --length=1 20",
-	    .status = 64,
-	    .said = "option '--length=1" RANGE },
-	{ .line = "flock -u 200",
-	    .status = 65,
-	    .said = "200: Bad file descriptor" },
-	{ .line = "flock no/such c",
-	    .status = 66,
-	    .said = "cannot open lock file no/such: No such file or "
-		    "directory" },
-	{ .config = "frob = 1",
-	    .line = "flock shared c",
-	    .status = 78,
-	    .said = "conf:1: unknown key 'frob'" },
-	{ .config = "url = file:/d",
-	    .line = "flock shared c",
-	    .status = 64,
-	    .said = "'flock' is not possible with --url file:" },
-};
-
-TEST(the_link_refuses_what_flock_refuses)
-{
-	CHECK_CALLS(flock_errors, NULL);
-}
+CALLS_TEST(the_link_refuses_what_flock_refuses, NULL,
+    { .line = "flock",
+	.usage_error = "requires file descriptor, file or directory" },
+    { .line = "flock -n",
+	.usage_error = "requires file descriptor, file or directory" },
+    { .line = "flock file", .usage_error = "bad file descriptor: 'file'" },
+    { .line = "flock 20x", .usage_error = "bad file descriptor: '20x'" },
+    { .line = "flock ''", .usage_error = "bad file descriptor: ''" },
+    { .line = "flock -- -2", .usage_error = "bad file descriptor: '-2'" },
+    { .line = "flock 2147483648",
+	.usage_error = "bad file descriptor: '2147483648'" },
+    { .line = "flock --fd x c", .usage_error = "bad file descriptor: 'x'" },
+    { .line = "flock --fd 20", .usage_error = "--fd needs a COMMAND" },
+    { .line = "flock -w '' 20", .usage_error = "invalid timeout value: ''" },
+    { .line = "flock -w 1s 20", .usage_error = "invalid timeout value: '1s'" },
+    { .line = "flock -w -1 20", .usage_error = "invalid timeout value: '-1'" },
+    { .line = "flock -w nan 20",
+	.usage_error = "invalid timeout value: 'nan'" },
+    { .line = "flock -E 256 20",
+	.usage_error = "invalid exit code: '256' (use 0 to 255)" },
+    { .line = "flock -E -1 20",
+	.usage_error = "invalid exit code: '-1' (use 0 to 255)" },
+    { .line = "flock -w", .usage_error = "option '-w' requires a value" },
+    { .line = "flock -n --ttl=1m 20",
+	.usage_error = "unknown option '--ttl=1m'" },
+    { .line = "flock -c x shared", .usage_error = "unknown option '-c'" },
+    { .line = "flock shared -c",
+	.usage_error = "option '-c' requires a value" },
+    { .line = "flock shared -c x y",
+	.usage_error = "option '-c' takes exactly one argument, but 'y' "
+		       "follows: quote the whole shell command" },
+    { .line = "flock -oF shared c",
+	.usage_error = "the --no-fork and --close options are incompatible" },
+    { .line = "flock --fcntl 20", .usage_error = "option '--fcntl" RANGE },
+    { .line = "flock --start 1 shared c",
+	.usage_error = "option '--start" RANGE },
+    { .line = "flock -u --length=1 20",
+	.usage_error = "option '--length=1" RANGE },
+    { .line = "flock -u 200",
+	.status = 65,
+	.said = "200: Bad file descriptor" },
+    { .line = "flock no/such c",
+	.status = 66,
+	.said = "cannot open lock file no/such: No such file or "
+		"directory" },
+    { .config = "frob = 1",
+	.line = "flock shared c",
+	.config_error = "conf:1: unknown key 'frob'" },
+    { .config = "url = file:/d",
+	.line = "flock shared c",
+	.usage_error = "'flock' is not possible with --url file:" })
 
 static void
 describe_request(struct text *out)
@@ -770,20 +719,12 @@ describe_request(struct text *out)
 		ADD_WORD(out, "wrapped");
 }
 
-TEST(the_link_notices_help_version_and_its_own_wrapper)
-{
-	static const struct call calls[] = {
-		{ .config = "frob = 1",
-		    .line = "flock -h -V --frob",
-		    .result = "help" },
-		{ .line = "flock --help", .result = "help" },
-		{ .line = "flock -n -V -h", .result = "version" },
-		{ .line = "flock --version", .result = "version" },
-		{ .line = "NETFLOCK_WRAPPED=1 flock 20", .result = "wrapped" },
-	};
-
-	CHECK_CALLS(calls, describe_request);
-}
+CALLS_TEST(the_link_notices_help_version_and_its_own_wrapper, describe_request,
+    { .config = "frob = 1", .line = "flock -h -V --frob", .result = "help" },
+    { .line = "flock --help", .result = "help" },
+    { .line = "flock -n -V -h", .result = "version" },
+    { .line = "flock --version", .result = "version" },
+    { .line = "NETFLOCK_WRAPPED=1 flock 20", .result = "wrapped" })
 
 TEST(the_link_creates_its_file_for_all_users_and_lets_the_command_inherit_it)
 {
@@ -910,26 +851,20 @@ describe_comment(struct text *out)
 	options_free(job);
 }
 
-TEST(a_comment_is_split_as_by_a_shell_and_listed_as_it_was_written)
-{
-	static const struct call calls[] = {
-		{ .line = "'COMMENT= \t-T 1h\tx  -s # -n' --crontab=f a",
-		    .result = "[x] -s -T 1h | -T\n1h\n-s\n" },
-		{ .line = "COMMENT=x#y --crontab=f a", .result = "[x#y]  | " },
-		{ .line = "'COMMENT=--reason \"a b\"c' --crontab=f a",
-		    .result = "--reason 'a bc' | --reason\na bc\n" },
-		{ .line = "COMMENT=--reason=\"it's\"'\"' --crontab=f a",
-		    .result = "--reason it's\" | --reason=it's\"\n" },
-		{ .line = "'COMMENT=--with x x' --crontab=f --with=y -n a",
-		    .result = "[x] -n --with y --with x | --with\nx\n" },
-		{ .config = "jitter = 1",
-		    .line =
-			"COMMENT=--max-runtime=1 --crontab=f -v --prefix=p a",
-		    .result = "--max-runtime 1 | --max-runtime=1\n" },
-	};
-
-	CHECK_CALLS(calls, describe_comment);
-}
+CALLS_TEST(a_comment_is_split_as_by_a_shell_and_listed_as_it_was_written,
+    describe_comment,
+    { .line = "'COMMENT= \t-T 1h\tx  -s # -n' --crontab=f a",
+	.result = "[x] -s -T 1h | -T\n1h\n-s\n" },
+    { .line = "COMMENT=x#y --crontab=f a", .result = "[x#y]  | " },
+    { .line = "'COMMENT=--reason \"a b\"c' --crontab=f a",
+	.result = "--reason 'a bc' | --reason\na bc\n" },
+    { .line = "COMMENT=--reason=\"it's\"'\"' --crontab=f a",
+	.result = "--reason it's\" | --reason=it's\"\n" },
+    { .line = "'COMMENT=--with x x' --crontab=f --with=y -n a",
+	.result = "[x] -n --with y --with x | --with\nx\n" },
+    { .config = "jitter = 1",
+	.line = "COMMENT=--max-runtime=1 --crontab=f -v --prefix=p a",
+	.result = "--max-runtime 1 | --max-runtime=1\n" })
 
 static int
 set_up(void **state)

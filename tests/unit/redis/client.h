@@ -24,6 +24,15 @@
 	.argc = COUNT(((const char *const[]){ __VA_ARGS__ })), \
 	.argv = ((const char *const[]){ __VA_ARGS__ })
 
+/* Rules that answer a REQUEST once, or close its connection. */
+#define ONCE(request, text) { .to = (request), .reply = (text), .once = true }
+#define CLOSES(request) { .to = (request), .closes = true }
+
+/* Outcomes that end the connection. */
+#define BREAKS .result = RESULT_BROKEN, .closed = true
+#define RETRIES .result = RESULT_RETRY, .closed = true
+#define TIMES_OUT .result = RESULT_TIMEOUT, .closed = true
+
 /* A request, and its outcome.  A text that is NULL must be absent. */
 struct step {
 	struct rule rules[7]; /* added first */

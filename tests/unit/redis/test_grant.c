@@ -2,14 +2,10 @@
 /* suite: tier=quick area=connection sanitized limit=60 */
 #include "redis/session/grant.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 static const char *
 command(const char *user, const char *rule)
@@ -21,10 +17,8 @@ command(const char *user, const char *rule)
 	return g.text;
 }
 
-static void
-a_shell_reads_it_as_it_is_meant(void **state)
+TEST(a_shell_reads_it_as_it_is_meant)
 {
-	(void)state;
 	assert_string_equal(command("jobs", "+hset"),
 	    "redis-cli ACL SETUSER jobs +hset && redis-cli ACL SAVE");
 	assert_string_equal(command("", "+client|setname"),
@@ -35,12 +29,10 @@ a_shell_reads_it_as_it_is_meant(void **state)
 	    "redis-cli ACL SAVE");
 }
 
-static void
-rules_are_for_one_lock_if_there_is_but_one(void **state)
+TEST(rules_are_for_one_lock_if_there_is_but_one)
 {
 	char rule[GRANT_RULE];
 
-	(void)state;
 	assert_string_equal(
 	    grant_rule(rule, '~', "jobs", "nightly"), "~jobs:{nightly}*");
 	assert_string_equal(grant_rule(rule, '&', NULL, NULL), "&netflock:*");
@@ -48,12 +40,10 @@ rules_are_for_one_lock_if_there_is_but_one(void **state)
 	    "~netflock:{a[*]b[?]c[[]d]?}*");
 }
 
-static void
-what_somebody_would_change_is_any_character(void **state)
+TEST(what_somebody_would_change_is_any_character)
 {
 	char rule[GRANT_RULE];
 
-	(void)state;
 	assert_string_equal(grant_rule(rule, '~', NULL, "my \t\n\x01lock"),
 	    "~netflock:{my????lock}*");
 	assert_string_equal(
@@ -64,12 +54,10 @@ what_somebody_would_change_is_any_character(void **state)
 	    "&netflock:{\xc3\xbc????}*");
 }
 
-static void
-a_long_name_is_cut_but_not_forgotten(void **state)
+TEST(a_long_name_is_cut_but_not_forgotten)
 {
 	char rule[GRANT_RULE], name[300], most[150];
 
-	(void)state;
 	memset(name, '*', sizeof(name));
 	memset(name, 'n', sizeof(most));
 	name[sizeof(name) - 1] = '\0';
@@ -82,13 +70,11 @@ a_long_name_is_cut_but_not_forgotten(void **state)
 	assert_string_equal(rule + strlen(rule) - 4, "[*]*");
 }
 
-static void
-what_has_no_room_is_left_out_as_a_whole(void **state)
+TEST(what_has_no_room_is_left_out_as_a_whole)
 {
 	struct grant g;
 	const char *end, *text;
 
-	(void)state;
 	grant_begin(&g, "jobs");
 	for (int i = 0; i < 100; i++)
 		grant_add(&g, "+pubsub|numsub");
@@ -99,10 +85,8 @@ what_has_no_room_is_left_out_as_a_whole(void **state)
 	assert_memory_equal(end - 17, " '+pubsub|numsub'", 17);
 }
 
-static void
-only_what_a_shell_would_change_is_quoted(void **state)
+TEST(only_what_a_shell_would_change_is_quoted)
 {
-	(void)state;
 	assert_string_equal(command(NULL, "azAZ09+-_.:@/,%"),
 	    "redis-cli ACL SETUSER default azAZ09+-_.:@/,% && "
 	    "redis-cli ACL SAVE");
@@ -113,12 +97,10 @@ only_what_a_shell_would_change_is_quoted(void **state)
 	}
 }
 
-static void
-keys_without_a_prefix_are_granted_by_the_name_alone(void **state)
+TEST(keys_without_a_prefix_are_granted_by_the_name_alone)
 {
 	char rule[GRANT_RULE], name[300];
 
-	(void)state;
 	assert_string_equal(grant_rule(rule, '~', "", "a"), "~*a*");
 	assert_string_equal(grant_rule(rule, '&', "", NULL), "&*");
 	/* The longest character still fits at the end. */
@@ -131,8 +113,7 @@ keys_without_a_prefix_are_granted_by_the_name_alone(void **state)
 	}
 }
 
-static void
-a_rule_is_added_exactly_if_it_fits(void **state)
+TEST(a_rule_is_added_exactly_if_it_fits)
 {
 	static const char start[] = "redis-cli ACL SETUSER u";
 	static const char end[] = " && redis-cli ACL SAVE";
@@ -141,7 +122,6 @@ a_rule_is_added_exactly_if_it_fits(void **state)
 	/* A space, two quotes and a '~'; one byte of the text is spare. */
 	int most = (int)(sizeof(g.text) - sizeof(start) - sizeof(end)) - 4;
 
-	(void)state;
 	for (int len = most - 1; len < most + 5; len++) {
 		snprintf(rule, sizeof(rule), "~%0*d", len, 0);
 		grant_begin(&g, "u");
@@ -152,20 +132,4 @@ a_rule_is_added_exactly_if_it_fits(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_shell_reads_it_as_it_is_meant),
-		cmocka_unit_test(rules_are_for_one_lock_if_there_is_but_one),
-		cmocka_unit_test(what_somebody_would_change_is_any_character),
-		cmocka_unit_test(a_long_name_is_cut_but_not_forgotten),
-		cmocka_unit_test(what_has_no_room_is_left_out_as_a_whole),
-		cmocka_unit_test(only_what_a_shell_would_change_is_quoted),
-		cmocka_unit_test(
-		    keys_without_a_prefix_are_granted_by_the_name_alone),
-		cmocka_unit_test(a_rule_is_added_exactly_if_it_fits),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

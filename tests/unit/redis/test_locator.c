@@ -2,8 +2,8 @@
 /* suite: tier=quick area=connection sanitized limit=60 */
 #include "redis/url/locator.h"
 
-#include "redis/url/url.h"
 #include "cmocka/test.h"
+#include "redis/url/url.h"
 
 static const struct locator_finder finder;
 

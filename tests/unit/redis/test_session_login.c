@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/secrets/password.h"
+#include "cmocka/scratch_directory.h"
 
 #define SERVER "'" FIRST "' "
 #define AS_USER "redis://me:secret@" FIRST
@@ -16,13 +17,12 @@
 #define WRONG_LOGIN SERVER "refused user 'me': WRONGPASS x" PASSWORD_ADVICE
 #define WRONG_PASSWORD SERVER "refused: WRONGPASS x" PASSWORD_ADVICE
 #define CROWDED "ERR max number of clients reached"
-#define SAYS_CROWDED                            \
-	.result = RESULT_RETRY, .closed = true, \
-	.failure = SERVER "says: " CROWDED " (raise its maxclients)"
+#define SAYS_CROWDED \
+	RETRIES, .failure = SERVER "says: " CROWDED " (raise its maxclients)"
 #define ERROR(request, text) { .to = (request), .reply = "-" text }
 #define WRONGPASS(request) ERROR(request, "WRONGPASS x")
 #define NOAUTH ERROR("PING", "NOAUTH x")
-#define NOAUTH_ONCE { .to = "PING", .reply = "-NOAUTH x", .once = true }
+#define NOAUTH_ONCE ONCE("PING", "-NOAUTH x")
 
 /* ------------------------------------------------------------------ */
 /* Greetings */
@@ -101,7 +101,7 @@ static const struct step greetings[] = {
 	    .failure = WRONG_LOGIN,
 	    .ms = 2000 },
 	{ .url = AS_USER,
-	    .rules = { WRONGPASS("AUTH"), { .to = "PING", .closes = true } },
+	    .rules = { WRONGPASS("AUTH"), CLOSES("PING") },
 	    REFUSED,
 	    .failure = WRONG_LOGIN },
 	{ .url = AS_USER,
@@ -139,6 +139,16 @@ static const struct step greetings[] = {
 };
 TABLE_TEST(
     the_first_request_carries_the_login_the_database_and_the_name, greetings)
+
+TEST(a_request_that_passed_without_its_greeting_can_be_undone)
+{
+	struct session *s = client_open(AS_USER, NULL);
+
+	STEP(s, .rules = { WRONGPASS("AUTH") }, REFUSED, .failure = WRONG_LOGIN,
+	    .reply = "OK");
+	STEP(s, .request = { .kind = SESSION_UNDO, SCRIPT }, .reply = "OK",
+	    .closed = true, .requests = BY_SHA);
+}
 
 TEST(a_session_keeps_its_name_and_only_the_owner_detects_a_cluster)
 {
@@ -204,9 +214,8 @@ static const struct step optional_logins[] = {
 	    REFUSED,
 	    .failure = WRONG_LOGIN },
 	{ .settings = { .client_name = "n" },
-	    .rules = { WRONGPASS("AUTH"), { .to = "PING", .closes = true } },
-	    .result = RESULT_BROKEN,
-	    .closed = true,
+	    .rules = { WRONGPASS("AUTH"), CLOSES("PING") },
+	    BREAKS,
 	    .failure = SERVER "closed the connection" },
 };
 
@@ -275,19 +284,11 @@ TEST(the_effective_login_lacks_what_was_refused_on_this_connection)
 	.result = RESULT_RETRY, .status = STATUS_REFUSED, .closed = true, \
 	.failure = WRONG_PASSWORD
 
-static char path[] = "/tmp/netflock-login.XXXXXX";
+static const char path[] = "password";
 static struct password file;
 
 /* A change is certain to be noticed only if the length changes, too. */
-static void
-write_password(const char *password)
-{
-	FILE *stream = fopen(path, "w");
-
-	assert_non_null(stream);
-	assert_true(fputs(password, stream) >= 0);
-	assert_int_equal(fclose(stream), 0);
-}
+#define write_password(password) scratch_write(path, 0600, password)
 
 static struct session *
 open_with_file(const char *password)
@@ -310,11 +311,8 @@ TEST(an_open_connection_offers_a_new_password_until_it_is_accepted)
 	write_password("newer");
 	STEP(s, .request = { .kind = SESSION_UNDO }, .reply = "OK",
 	    .requests = "PING");
-	STEP(s,
-	    .rules = { { .to = "AUTH",
-		.reply = "-WRONGPASS x",
-		.once = true } },
-	    .reply = "OK", .requests = "AUTH newer, PING");
+	STEP(s, .rules = { ONCE("AUTH", "-WRONGPASS x") }, .reply = "OK",
+	    .requests = "AUTH newer, PING");
 	assert_false(file.accepted);
 	STEP(s, .reply = "OK", .requests = "AUTH newer, PING");
 	assert_true(file.accepted);
@@ -361,11 +359,7 @@ TEST(a_new_connection_falls_back_on_the_previous_password)
 	}
 	/* Once the new one has worked on an open connection, it goes first. */
 	session_close(s);
-	STEP(s,
-	    .rules = { { .to = "AUTH newer",
-			   .reply = "-WRONGPASS x",
-			   .once = true },
-		NOAUTH_ONCE },
+	STEP(s, .rules = { ONCE("AUTH newer", "-WRONGPASS x"), NOAUTH_ONCE },
 	    .reply = "OK");
 	STEP(s, .reply = "OK", .requests = "AUTH newer, PING");
 	session_close(s);
@@ -693,9 +687,7 @@ TEST(a_quoted_error_has_no_secret_and_ends_with_a_whole_word)
 }
 
 #define TEN "0123456789"
-#define GARBAGE(bytes)                                     \
-	.rules = { { .to = "PING", .reply = "!" bytes } }, \
-	.result = RESULT_BROKEN, .closed = true
+#define GARBAGE(bytes) .rules = { { .to = "PING", .reply = "!" bytes } }, BREAKS
 #define THRICE(text) text text text
 #define TOO_LONG "'" FIRST "': reply exceeds 64 KiB"
 #define NOT_REDIS SERVER "is not a Redis server: it replied "
@@ -723,19 +715,11 @@ static const struct step garbage[] = {
 TABLE_TEST(what_is_no_reply_is_quoted_up_to_the_end_of_its_line, garbage)
 
 static int
-make_file(void **state)
-{
-	(void)state;
-	return close(mkstemp(path));
-}
-
-static int
 remove_file(void **state)
 {
-	(void)state;
 	password_close(&file);
-	return unlink(path);
+	return scratch_leave(state);
 }
 
-RUN_TESTS(.before_all = make_file, .after_all = remove_file,
+RUN_TESTS(.before_all = scratch_enter, .after_all = remove_file,
     .before_each = client_set_up, .after_each = client_tear_down)

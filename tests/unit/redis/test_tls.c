@@ -15,13 +15,13 @@ main(void)
 #else
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <netdb.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cmocka/scratch_directory.h"
 #include "cmocka/test.h"
 
 #include "base/error/failure.h"
@@ -32,7 +32,6 @@ main(void)
 
 #define LIST(...) ((X509 *const[]){ __VA_ARGS__, NULL })
 
-static char directory[] = "/tmp/netflock-tls.XXXXXX";
 static const struct resolve_address address = { .len = sizeof(address.u.un),
 	.u.un = { .sun_family = AF_UNIX, .sun_path = "socket" } };
 static int listener;
@@ -837,11 +836,10 @@ TEST(a_connection_tells_what_to_wait_for)
 static int
 set_up(void **state)
 {
-	(void)state;
 	(void)umask(077);
 	(void)signal(SIGPIPE, SIG_IGN);
 	listener = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
-	if (mkdtemp(directory) == NULL || chdir(directory) == -1 ||
+	if (scratch_enter(state) == -1 ||
 	    bind(listener, &address.u.sa, address.len) == -1 ||
 	    listen(listener, 8) == -1 ||
 	    setenv("OPENSSL_CONF", "/dev/null", 1) == -1 ||
@@ -859,21 +857,5 @@ set_up(void **state)
 	return 0;
 }
 
-static int
-remove_entry(const char *path, const struct stat *st, int kind, struct FTW *at)
-{
-	(void)st;
-	(void)kind;
-	(void)at;
-	return remove(path);
-}
-
-static int
-tear_down(void **state)
-{
-	(void)state;
-	return nftw(directory, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
-}
-
-RUN_TESTS(.before_all = set_up, .after_all = tear_down)
+RUN_TESTS(.before_all = set_up, .after_all = scratch_leave)
 #endif

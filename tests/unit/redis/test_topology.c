@@ -18,8 +18,6 @@
 #define NO_MASTER(hosts) "cannot find the master of '" hosts "': "
 #define DOWN(number) { .port = (number), .to = CONNECT, .error = ECONNREFUSED }
 #define SILENT(number) { .port = (number), .to = "" }
-#define RETRIES .result = RESULT_RETRY, .closed = true
-#define BREAKS .result = RESULT_BROKEN, .closed = true
 #define MISCONFIGURED \
 	.result = RESULT_FAILED, .status = STATUS_CONFIG, .closed = true
 #define FINDS(endpoint) .reply = "OK", .server = (endpoint)
@@ -62,14 +60,12 @@ static const struct step lists[] = {
 		MASTER(7002), REPLICAS },
 	    FINDS(SECOND), .ms = 1500 },
 	{ AMONG(TWO), .settings.connect_ns = 200 * DEADLINE_MS,
-	    .rules = { SILENT(0) }, .result = RESULT_TIMEOUT, .closed = true,
-	    .ms = 200,
+	    .rules = { SILENT(0) }, TIMES_OUT, .ms = 200,
 	    .failure =
 		NO_MASTER(TWO) "no reply from '" FIRST "' within 200ms" },
 	{ AMONG(TWO), .settings.attempt_ns = 300 * DEADLINE_MS,
-	    .rules = { MASTER(7002), REPLICAS, { .to = "PING" } },
-	    .result = RESULT_TIMEOUT, .closed = true, .ms = 300,
-	    .failure = "no reply from '" SECOND "' within 300ms" },
+	    .rules = { MASTER(7002), REPLICAS, { .to = "PING" } }, TIMES_OUT,
+	    .ms = 300, .failure = "no reply from '" SECOND "' within 300ms" },
 	{ AMONG(TWO), .settings.attempt_ns = 300 * DEADLINE_MS,
 	    .rules = { MASTER(7002), REPLICAS,
 		{ .port = 7002, .to = CONNECT, .once = true },
@@ -219,11 +215,7 @@ TEST(a_node_that_led_nowhere_is_not_the_first_choice_again)
 	server_push((struct rule){ .closes = true });
 	STEP(s, FINDS(FIRST));
 	for (int i = 0; i < 3; i++) {
-		STEP(s,
-		    .rules = { { .to = "PING",
-			.reply = "-UNBLOCKED x",
-			.once = true } },
-		    RETRIES,
+		STEP(s, .rules = { ONCE("PING", "-UNBLOCKED x") }, RETRIES,
 		    .failure = i % 2 == 0 ? "'" FIRST "' says: UNBLOCKED x"
 					  : "'" SECOND "' says: UNBLOCKED x");
 		STEP(s, FINDS(i % 2 == 0 ? SECOND : FIRST));
@@ -318,8 +310,7 @@ static const struct step sentinels[] = {
 	    .failure = NO_MASTER(FIRST "/m") "'" FIRST "' refused: DENIED x" },
 	{ THROUGH(FIRST), .rules = { NAMES(0, "0", "1") }, BREAKS,
 	    .failure = "'" FIRST "/m': the master has an invalid address" },
-	{ THROUGH(FIRST), .rules = { SILENT(0) }, .result = RESULT_TIMEOUT,
-	    .closed = true, .ms = 2000,
+	{ THROUGH(FIRST), .rules = { SILENT(0) }, TIMES_OUT, .ms = 2000,
 	    .failure =
 		NO_MASTER(FIRST "/m") "no reply from '" FIRST "' within 2s" },
 	/* One Sentinel that promotes a replica stops the search. */
@@ -364,17 +355,13 @@ static const struct step sentinels[] = {
 	    IN_PROGRESS(TWO), .ms = 1900 },
 	/* The reply to a script counts only if they still name its server. */
 	{ THROUGH(FIRST), .request = { SCRIPT },
-	    .rules = { { .to = ASK_MASTER,
-			   .reply = VIEW("7101", "1", ""),
-			   .once = true },
+	    .rules = { ONCE(ASK_MASTER, VIEW("7101", "1", "")),
 		NAMES(0, "7102", "2") },
 	    BREAKS,
 	    .failure =
 		"the master of '" FIRST "/m' changed during the request" },
 	{ THROUGH(FIRST), .request = { SCRIPT },
-	    .rules = { { .to = ASK_MASTER,
-			   .reply = VIEW("7101", "1", ""),
-			   .once = true },
+	    .rules = { ONCE(ASK_MASTER, VIEW("7101", "1", "")),
 		REPORTS(0, PROMOTING) },
 	    BREAKS, .ms = 1900,
 	    .failure = NO_MASTER(FIRST "/m") "a failover is in progress" },
@@ -429,10 +416,8 @@ static const struct step minorities[] = {
 	    .reply = "busy", .requests = GRANTED },
 	/* All of them fall silent during the request. */
 	{ THROUGH(FIRST), GRANT,
-	    .rules = { { .to = ASK_MASTER,
-			   .reply = VIEW("7101", "1", "num-slaves '1'"),
-			   .once = true },
-		{ .to = "SENTINEL", .closes = true }, HELD, REPLICATED("0") },
+	    .rules = { ONCE(ASK_MASTER, VIEW("7101", "1", "num-slaves '1'")),
+		CLOSES("SENTINEL"), HELD, REPLICATED("0") },
 	    CUT_OFF("0 of 1", "only 0 of 1 replicas") },
 };
 TABLE_TEST(without_half_of_the_sentinels_a_grant_needs_all_replicas, minorities)
@@ -523,8 +508,8 @@ TEST(the_master_stays_while_no_sentinel_answers)
 	    .requests = "<7001>, " ASK_MASTER);
 	s = open_through(SENTINELS(TWO));
 	server_pass(101);
-	STEP(s, .request = { SCRIPT },
-	    .rules = { { .to = "SENTINEL", .closes = true } }, FINDS(OLD));
+	STEP(s, .request = { SCRIPT }, .rules = { CLOSES("SENTINEL") },
+	    FINDS(OLD));
 	STEP(s, .request = { SCRIPT }, FINDS(OLD),
 	    .requests = BY_SHA ", <7001>, <7002>, " ASK_MASTER ", " ASK_MASTER);
 	/* Two that disagree are not silent. */
@@ -646,8 +631,8 @@ TEST(a_promotion_that_was_adopted_is_not_waited_for_again)
 
 	STEP(s, .rules = { REPORTS(0, PROMOTED("reconf_slaves")), NEW_ADDRESS },
 	    FINDS(NEW));
-	STEP(s, .request = { SCRIPT },
-	    .rules = { { .to = "SENTINEL", .closes = true } }, FINDS(NEW));
+	STEP(s, .request = { SCRIPT }, .rules = { CLOSES("SENTINEL") },
+	    FINDS(NEW));
 }
 
 TEST(only_a_holder_goes_on_when_a_promotion_stalls_for_ten_seconds)
@@ -974,14 +959,14 @@ TEST(migrations_are_read_before_the_slots_except_at_first)
 		enum result result;
 		const char *requests;
 	} rounds[] = {
-		{ .rule = { .to = "CLUSTER NODES", .closes = true },
+		{ .rule = CLOSES("CLUSTER NODES"),
 		    .result = RESULT_BROKEN,
 		    .requests =
 			"<7001>, HELLO 2, CLUSTER SLOTS, CLUSTER NODES" },
 		{ .rule = { .to = "CLUSTER NODES", .reply = OWNER("5", "") },
 		    .requests =
 			"<7001>, HELLO 2, CLUSTER SLOTS, CLUSTER NODES" },
-		{ .rule = { .to = "CLUSTER NODES", .closes = true },
+		{ .rule = CLOSES("CLUSTER NODES"),
 		    .result = RESULT_BROKEN,
 		    .requests = "CLUSTER NODES" },
 		{ .rule = { .to = "CLUSTER", .reply = "-ERR x" },

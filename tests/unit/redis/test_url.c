@@ -381,7 +381,7 @@ TEST(a_password_need_not_be_encoded)
 		{ "redis://u:@h?password=second", "second" },
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+	for (size_t i = 0; i < COUNT(cases); i++)
 		assert_string_equal(
 		    good(cases[i][0]).login.password, cases[i][1]);
 }
@@ -448,7 +448,7 @@ TEST(strings_of_other_clients_are_translated)
 	struct failure f;
 	struct url url;
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		bad(cases[i][0], "connection string: write ");
 		(void)url_parse(cases[i][0], &url, &f);
 		assert_string_equal(strstr(f.text, "write ") + 6, cases[i][1]);
@@ -565,7 +565,7 @@ static const char *const refusals[][2] = {
 
 TEST(each_refusal_has_its_own_message)
 {
-	for (size_t i = 0; i < sizeof(refusals) / sizeof(*refusals); i++)
+	for (size_t i = 0; i < COUNT(refusals); i++)
 		refused_as(refusals[i][0], refusals[i][1]);
 }
 
@@ -592,7 +592,7 @@ TEST(each_scheme_has_its_transport)
 		{ .text = "UNIX:///s", .socket = true },
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct url one, u = good(cases[i].text);
 
 		assert_int_equal(u.tls, cases[i].tls);
@@ -628,7 +628,7 @@ TEST(each_part_may_be_exactly_as_long_as_its_limit)
 	static char text[17000];
 	char why[100];
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		snprintf(text, sizeof(text), "%s%0*d%s", cases[i].before,
 		    cases[i].most, 0, cases[i].after);
 		(void)good(text);
@@ -674,7 +674,7 @@ TEST(timeouts_are_rounded_up_and_limited_to_a_year)
 		{ "redis://h?socket_timeout=inf", INT64_C(31536000000) },
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		assert_int_equal(good(cases[i].text).wishes.io_ms, cases[i].ms);
 		assert_int_equal(good(cases[i].text).wishes.connect_ms, 0);
 	}
@@ -696,13 +696,13 @@ TEST(switches_are_spelled_as_in_redis_py)
 	static const char sentinels[] = "redis+sentinel://h/m?sentinel_tls=";
 	static const char hostname[] = "rediss://h?ssl_check_hostname=";
 
-	for (size_t i = 0; i < sizeof(no) / sizeof(*no); i++) {
+	for (size_t i = 0; i < COUNT(no); i++) {
 		assert_false(with_query(sentinels, no[i]).several.tls);
 		assert_true(with_query(hostname, no[i]).use.any_name);
 		(void)with_query("rediss://h?ssl_validate_ocsp=", no[i]);
 		(void)with_query("rediss://h?ssl_validate_ocsp_stapled=", no[i]);
 	}
-	for (size_t i = 0; i < sizeof(yes) / sizeof(*yes); i++) {
+	for (size_t i = 0; i < COUNT(yes); i++) {
 		struct url one, u = with_query(sentinels, yes[i]);
 
 		assert_true(url_nth(&u, 0, &one));
@@ -751,7 +751,7 @@ TEST(parameters_that_tune_other_clients_are_ignored)
 		"ssl_exclude_verify_flags", "tcp_keepalive", "timeout",
 		"write_timeout" };
 
-	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+	for (size_t i = 0; i < COUNT(names); i++) {
 		char query[64];
 
 		snprintf(query, sizeof(query), "%s=1&db=2", names[i]);
@@ -798,7 +798,7 @@ static const char *const translations[][2] = {
 
 TEST(a_translation_has_only_what_cannot_be_a_password)
 {
-	for (size_t i = 0; i < sizeof(translations) / sizeof(*translations);
+	for (size_t i = 0; i < COUNT(translations);
 	     i++)
 		refused_as(translations[i][0], translations[i][1]);
 }
@@ -839,7 +839,7 @@ TEST(secrets_go_only_to_servers_that_their_url_names)
 		    "redis+sentinel://a/m?sentinel_tls=yes", .same = true },
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct url a = good(cases[i].known), b = good(cases[i].other);
 
 		if (url_covers(&a, &b) != cases[i].covered ||

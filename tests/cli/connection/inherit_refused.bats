@@ -76,7 +76,7 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 	configure "${PROXY/\/\////app:secret@}"
 	try --url "${PROXY/\/\////:secret@}" --connect-timeout 300ms "$lock" echo ran
 	assert_status 69
-	assert_equal "$(cut -d ' ' -f 2- "$ASKED" | sort -u)" 'AUTH secret' requests
+	assert_equal "$(cut -d ' ' -f 2- "$ASKED" | sort -u)" 'AUTH secret => lose' requests
 }
 
 @test "a wrong login that I give for the URL fails, although the server needs none" {

@@ -40,7 +40,7 @@ moves() { times_said "$ERR" server-changed; }
 	use_database 0
 	loop
 	wait_until has_ended 1
-	conf "url = unix://:sesame@${S#unix://}"
+	conf "url = unix://:sesame@$NODES_DIR/second/s"
 	kill -HUP "$PID"
 	tick 03:16 2
 	try status shop
@@ -102,8 +102,8 @@ moves() { times_said "$ERR" server-changed; }
 	use_database 0
 	loop
 	wait_until has_ended 1
-	for fault in 'on 1 garbage' 'conf quiet=yes' 'rm netflock.conf' 'mkfifo netflock.conf' \
-		'on 1 password-file='"$PWD/gate" 'on 1 quiet=yes password-file='"$PWD/missing"; do
+	for fault in 'use_database 1 garbage' 'conf quiet=yes' 'rm netflock.conf' 'mkfifo netflock.conf' \
+		'use_database 1 password-file='"$PWD/gate" 'use_database 1 quiet=yes password-file='"$PWD/missing"; do
 		$fault
 		next
 		next

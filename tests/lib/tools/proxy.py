@@ -220,7 +220,7 @@ class Proxy:
     def log(self, name, text, actions):
         line = f"{name} {text[:1000]}" + (" => " + "; ".join(map(" ".join, actions)) if actions else "")
         with self.lock:
-            print(line.encode("unicode_escape").decode(), file=self.file)
+            print(line.rstrip().encode("unicode_escape").decode(), file=self.file)
 
     def serve(self, listener):
         for number, (client, _) in enumerate(iter(listener.accept, None), 1):

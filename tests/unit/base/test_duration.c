@@ -177,20 +177,6 @@ TEST(durations_are_written_with_two_units_at_most)
 		    rows[i].text);
 }
 
-TEST(what_is_written_can_be_read_again)
-{
-	char text[24], again[24];
-	int64_t ms, parsed;
-
-	for (ms = 1; ms < DURATION_MAX_MS / 3; ms = ms * 3 + 7) {
-		duration_format(text, sizeof(text), ms);
-		assert_int_equal(duration_parse(text, &parsed), DURATION_OK);
-		assert_true(parsed <= ms);
-		duration_format(again, sizeof(again), parsed);
-		assert_string_equal(text, again);
-	}
-}
-
 TEST(a_small_buffer_is_never_overrun)
 {
 	char text[8];

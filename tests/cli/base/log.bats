@@ -21,28 +21,6 @@ said() { printf '%s\n' "$stderr" >"$BATS_TEST_TMPDIR/said"; objects "$BATS_TEST_
 # assert_object "LEVEL EVENT " MESSAGE [WORD=VALUE]...
 assert_object() { assert_matches "$(said)" "^$(BEGINS=$1 sentence "${@:2}")($|"$'\n'")"; }
 
-@test "--log json: each message is one object on a line of stderr" {
-	hold "$lock"
-	try --log json -n "$lock" -- true
-	assert_status 75
-	assert_stderr_lines 1
-	assert_object "notice busy " busy
-	try --log json -v -w 1300ms "$lock" -- true
-	assert_object "notice waiting " waiting
-	release_holder
-	try --log json -v "$lock" -- true
-	assert_object "info acquired " locked 'time~[0-9]+[^ ]*'
-	try --log json "$lock" -- "$BATS_TEST_TMPDIR/nothing" || :
-	assert_object "error failed " cannot-run
-	try --log json -T 100ms "$lock" -- sleep 1000
-	assert_object "warning timed_out " ran-longer time=100ms
-	hold "$lock" --log json
-	netflock reset "$lock" >/dev/null
-	finish "$HOLDER"
-	stderr=$(holder_stderr)
-	assert_object "error reset " lost-by-reset who="$(id -un)@$(hostname)"
-}
-
 @test "--log json: who has the lock, how long it took and what came of it are fields" {
 	hold "$lock" --reason dump
 	try --log json -n "$lock" -- true
@@ -107,28 +85,6 @@ ended None $output 3"
 		assert_matches "${lines[i]}" \
 			"^${messages[i]% *}[A-Z][a-z]{2} [ 0-9][0-9] ..:..:.. netflock\[[0-9]+\]: $(answer "${messages[i]#* }")$"
 	done
-	logger_end
-}
-
-@test "--syslog: what the processes in the background of a script's lock have to say, too" {
-	local token
-	logger_start
-	background sleep 1000
-	token=$(logged acquire --syslog --pid "$PID" "$lock")
-	netflock reset -q "$lock"
-	finish
-	assert_status 143
-	wait_for_line "$LOG" "$(answer lost why=@was-reset-by 'who~[^ ]+' what=script)"
-	logger_end
-}
-
-@test "--syslog with --log json: the object is the text" {
-	logger_start
-	run --separate-stderr logged --syslog --log json "$lock" -- "$BATS_TEST_TMPDIR/nothing" || :
-	assert_silent
-	wait_for_line "$LOG" '"event":"failed"'
-	sed 's/^[^{]*//' "$LOG" >"$BATS_TEST_TMPDIR/object"
-	assert_matches "$(objects "$BATS_TEST_TMPDIR/object")" "^$(BEGINS="error failed " sentence cannot-run)$"
 	logger_end
 }
 

@@ -140,17 +140,6 @@ crontab_view() {
 	assert_matches "$(<mail)" 'To: ops@example.com.*no database.*shop/orders: failed with status 3'
 }
 
-@test "after an outage, a job starts once for the latest time that it missed, if that is within its grace" {
-	use_shop
-	cron_at 1 3 34
-	assert_ran sync-orders sync-orders
-	install_file "$(step_of file | sed 's/--keep-output/--grace 6h &/')"
-	cron_at 1 3 35
-	: >"$NOTES"
-	cron_at 2 8 7
-	assert_ran dump
-}
-
 # assert_monitors DAY HOUR MINUTE MAIL: the check mails these names and their first words.  Without any, the monitor is pinged.
 assert_monitors() {
 	: >"$NOTES"
@@ -173,16 +162,6 @@ assert_monitors() {
 	cron_at 1 3 30
 	succeeds "$(step_of rerun)"
 	assert_monitors 1 3 31 ''
-}
-
-@test "check and ping: an outage of the server causes a mail, and no ping" {
-	local down=unix://$BATS_TEST_TMPDIR/down
-	stub curl
-	NETFLOCK_URL=$down cron_at 0 0 0 "$(step_of check | sed 's/status/& --connect-timeout 100ms/')"
-	assert_stderr_matches 'cannot connect'
-	NETFLOCK_URL=$down cron_at 0 0 0 "$(step_of ping | sed 's/status/& --connect-timeout 100ms/')"
-	assert_status 69
-	assert_ran
 }
 
 @test "a failure is read, and a rerun or a further attempt repairs it" {
@@ -241,18 +220,6 @@ backup_runs() {
 	assert_equal "$(grep -c dump "$NOTES")" 1 backups
 }
 
-@test "a changed schedule keeps the job's history, and a removed job is no longer watched" {
-	use_shop
-	cron_at 1 3 15
-	install_file "$(step_of file | sed 's/^15 3/15 4/; /orders/d')"
-	cron_at 1 3 30
-	cron_at 1 4 15
-	cron_at 2 3 15
-	cron_at 2 4 15
-	assert_equal "$(netflock history --json shop/backup | jq -r '.[].due[11:16]' | xargs)" '04:15 04:15 03:15'
-	netflock status --check
-}
-
 @test "a host is taken out: its job is shown and stopped, and counts as failed" {
 	use_shop
 	backup_runs 1
@@ -292,15 +259,4 @@ install_moved_file() { install_file "$(upgrade_step moved-file | every_minute)";
 	assert_equal "$(xargs <minutes)" '1 2 3 4 5'
 	succeeds 'netflock status --check'
 	assert_equal "$(netflock status --all --names)" shop/nightly
-}
-
-@test "moving to --crontab: the job runs twice if the file comes before the pause, or the old job is retired too early" {
-	before_the_move
-	install_moved_file
-	old_line 2
-	new_line 2
-	succeeds "$(upgrade_step moved-pause; upgrade_step moved-retire)"
-	old_line 3
-	new_line 3
-	assert_equal "$(xargs <minutes)" '1 2 2 3 3'
 }

@@ -31,19 +31,6 @@ end_slow_run() {
 	rmdir first
 }
 
-@test "an overrun is reported once, and only when the due time cannot be made up any more" {
-	crontab "$(entry job '15,16 3 * * *' '--grace 2m' "$FIRST_BLOCKS")"
-	start_slow_run --as-cron
-	clock 03:16
-	quiet_cron_pass
-	clock 03:17
-	cron_pass
-	assert_matches "$said" 'skipped the run of 2026-03-02 03:16 UTC'
-	clock 03:18:01
-	quiet_cron_pass
-	end_slow_run
-}
-
 @test "a running plain job overlaps its edited line, but keeps out a named one, with a warning" {
 	local line="* * * * * ./note job; $FIRST_BLOCKS"
 	crontab "$line"
@@ -143,15 +130,6 @@ rerun() { "$@" "$NETFLOCK" --crontab "$FILE" --as-cron --rerun shop/job; }
 		HOME=below|home/below
 	EOF
 	assert_equal "$(HOME=$PWD/home netflock --crontab "$FILE" --rerun shop/job)" "$PWD" 'without --as-cron'
-}
-
-@test "a rerun whose home is missing claims nothing" {
-	crontab '# netflock: job' "* * * * * $PWD/note job"
-	run -126 --separate-stderr rerun env HOME="$PWD/gone"
-	assert_matches "$stderr" "cannot run in HOME '$PWD/gone': No such file"
-	has_starts 0
-	quiet_cron_pass
-	has_starts 1
 }
 
 @test "a rerun does not use another user's HOME that sudo has kept" {

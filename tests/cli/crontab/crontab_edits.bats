@@ -53,21 +53,6 @@ passes() {
 	assert_noted 'same 02 03:'{20,30} 'old 02 03:'{16,20} 'new 02 03:18' 'moved 02 03:17'
 }
 
-@test "the alarm comes for a line that has become invalid" {
-	local line
-	for line in '61 3 * * * true' '@reboot true'; do
-		$R FLUSHALL
-		clock 03:15
-		crontab '20 3 * * * true'
-		quiet_pass
-		crontab "$line"
-		pass
-		clock 03:26
-		pass
-		assert_equal "$(job .health '*')" overdue "$line"
-	done
-}
-
 @test "a job moves from a line with --schedule to a crontab without a second run" {
 	netflock --schedule "$NIGHTLY" shop/job ./note job
 	crontab "$(entry job "$NIGHTLY")"

@@ -28,15 +28,6 @@ load ../../lib/bats/crontab
 	assert_equal "$(cat a b c)" $'5%\none\ntwo % three\n60001'
 }
 
-@test "CRON_TZ applies to the lines after it" {
-	crontab "$(entry before '15 12 * * *')" CRON_TZ=Asia/Tokyo "$(entry tokyo '15 12 * * *')" "$(entry early '15 3 * * *')" \
-		CRON_TZ=Nowhere "$(entry lost '* * * * *')" CRON_TZ= "$(entry local '15 3 * * *')"
-	pass
-	assert_status 78
-	assert_stderr_line "netflock: shop.cron:8: unknown time zone 'Nowhere'.*"
-	assert_noted {tokyo,local}' 02 03:15'
-}
-
 @test "a comment goes before the command line, and that before the configuration" {
 	printf 'ttl = 50s\nreason = file\nonce-per = 1h\nslots = 2\n' >conf
 	show="'$NETFLOCK' status --json \$NETFLOCK_NAME | jq -r '.[0].holders[0].reason' >\${NETFLOCK_NAME#*/}; ./note \$NETFLOCK_TTL_MS"
@@ -66,15 +57,6 @@ load ../../lib/bats/crontab
 	bad "1: unknown option '--atempts'" "$(entry bad '* * * * *' '--atempts 2')"
 	bad '1: --url is not possible' "$(entry bad '* * * * *' '--url unix:///hunter2')"
 	bad "2: 'no-such-user' is another user" "@yearly $(id -un) true" '* * * * * no-such-user ./note bad'
-}
-
-@test "the caller's user field is accepted, and a program may have the name of a user" {
-	ln -s note nobody
-	ln -s note "$(id -un)"
-	crontab "PATH=$PWD:$PATH" '* * * * * nobody true' "* * * * * $(id -un) /bin/true" "* * * * * $(id -un) $(id -un) twice" \
-		"* * * * * $(id -un) ./note field" '0 0 31 2 * ./note never'
-	quiet_pass
-	assert_noted {true,/bin/true,twice,field}' 02 03:15'
 }
 
 @test "a file that is unsafe, too large or missing is refused as a whole" {

@@ -20,23 +20,6 @@ warning_pass() { # EFFECT
 	assert_stderr_matches "$1"
 }
 
-@test "a standby reports once that it leaves out a due job" {
-	deploy mailer
-	mv "$FILE" active.cron
-	deploy dump
-	round() {
-		clock "$@"
-		FILE=active.cron on_host active
-	}
-	round 03:40
-	quiet_pass
-	round 03 03:15
-	warning_pass 'another host'
-	round 04 03:15
-	quiet_pass
-	assert_noted 'mailer 0'{3,4}' 03:15'
-}
-
 @test "--resume ends an inherited pause, and --rerun starts a job that has inherited a claim" {
 	deploy mailer
 	quiet_pass

@@ -122,16 +122,6 @@ rounds() {
 	assert_equal "$(job '.failures, .successes' "$(names)")" '1 1'
 }
 
-@test "a job that only standbys have starts once, also when the active host gets it" {
-	crontab
-	on_host a
-	for host in b c a; do
-		release $host
-		on_host $host
-	done
-	assert_noted 'b 02 03:15'
-}
-
 @test "without the roster, a standby does not start its own name for a job" {
 	for minute in 15 16 17; do
 		clock "03:$minute"

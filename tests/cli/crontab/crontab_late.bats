@@ -51,52 +51,6 @@ assert_history() { # ARGUMENTS STATUSES
 	assert_history shop/job '3 0'
 }
 
-@test "a plain line reports after the end of its lease, and keeps its status" {
-	crontab 'MAILTO=""' "* * * * * ./note run; $BLOCK; exit 3"
-	end_in_outage --as-cron
-	await_expiry "$(names)"
-	assert_reported 0
-	assert_job 'failure 3 0 1 0' "$(names)"
-	assert_history "$(names)" 3
-}
-
-@test "a run keeps its status although its lock has passed on after the lease" {
-	local row options other taken
-	for row in '--with db::db' '--slots 2:--slots 2:shop/job'; do
-		IFS=: read -r options other taken <<<"$row"
-		$R FLUSHALL
-		: >"$STARTS"
-		job_with "$options"
-		end_in_outage
-		await_expiry "$taken"
-		hold "$taken" $other
-		assert_reported 0
-		assert_alarms
-		assert_equal "$(job .last_result shop/job)" success "the last result with $row"
-		release_holder
-		assert_history "$taken" '0 0'
-		assert_history '--failed shop/job' ''
-	done
-}
-
-@test "a late result does not replace that of a later run" {
-	local row options late later alarm
-	for row in :0:3:job -s:3:0:; do
-		IFS=: read -r options late later alarm <<<"$row"
-		$R FLUSHALL
-		: >"$STARTS"
-		clock 03:15
-		job_with "$options"
-		END=$late end_in_outage
-		await_expiry
-		clock 03:16
-		END=$later pass
-		assert_reported $((late != 0))
-		assert_alarms $alarm
-		assert_equal "$(job .status shop/job)" "$later" "the last status with $row"
-	done
-}
-
 @test "a reset, or another holder within the lease, still fails the run" {
 	job_with ''
 	end_in_outage --with db

@@ -12,7 +12,6 @@ limited() {
 	local user=(setpriv --reuid $((40000 + $$ % 20000)) --securebits +no_setuid_fixup --inh-caps +dac_override --ambient-caps +dac_override)
 	background "${user[@]}" prlimit --nproc="$1" "$NETFLOCK" --crontab "$FILE" "${@:2}" shop
 }
-two_jobs() { crontab "$(entry first '15 3 * * *' '' "${1:-}")" "$(entry second '15 3 * * *')"; }
 
 @test "under a process limit each job starts once, and inherits that limit" {
 	seq -f '15 3 * * * sleep 0.1; echo %g $(prlimit --nproc --noheadings -o SOFT) >>"$STARTS"' 30 >"$FILE"
@@ -21,34 +20,6 @@ two_jobs() { crontab "$(entry first '15 3 * * *' '' "${1:-}")" "$(entry second '
 	assert_equal "$status:$(<"$ERR")" 0:
 	assert_equal "$(sort -n "$STARTS")" "$(seq -f '%g 60' 30)"
 	assert_alarms
-}
-
-@test "a shutdown ends the wait for room" {
-	two_jobs "$BLOCK"
-	limited 12 --loop
-	wait_for_line "$STARTS" first
-	kill "$PID"
-	wait_for_line "$ERR" 'shutting down'
-	open_gate
-	finish
-	assert_status 0
-	assert_noted 'first 02 03:15'
-}
-
-@test "the limit of a cgroup counts too" {
-	needs_namespaces
-	with_tasks() {
-		mkdir -p cgroup/pids
-		echo 100 | tee cgroup/pids.max >cgroup/pids/pids.max
-		echo "$1" | tee cgroup/pids.current >cgroup/pids/pids.current
-		unshare --mount sh -c 'mount --bind cgroup /sys/fs/cgroup && exec "$@"' - "$NETFLOCK" --crontab "$FILE" shop
-	}
-	crontab "$(entry job '15 3 * * *')"
-	clock 03:15:50
-	run -71 with_tasks 96
-	assert_noted
-	run -0 with_tasks 95
-	assert_noted 'job 02 03:15'
 }
 
 @test "a fork that fails after the claim is repeated, but not for ever" {

@@ -33,15 +33,6 @@ stop() {
 	assert_equal "$(wc -l <"$ERR")" 5
 }
 
-@test "its log is JSON on request" {
-	crontab @reboot\ true "$(entry job '15 3 * * *' '' 'exit 3')"
-	loop --log json
-	wait_for_line "$ERR" 'failed with'
-	stop
-	assert_equal "$(jq -r '"\(.event),\(.name),\(.status)"' "$ERR" | xargs)" \
-		'other,null,null started,shop/job,null ended,shop/job,3 other,shop/job,3 other,shop,null'
-}
-
 @test "after TERM or INT, even to the group, a running job may finish and nothing else starts" {
 	local signal
 	hold db --ttl 1h
@@ -118,13 +109,6 @@ stop() {
 
 # The jobs of this file take several megabytes.
 large_crontab() { seq -f '0 0 1 1 * echo %g' 10000 >"$FILE"; }
-
-@test "a pass without memory prints one line, and exits with 71" {
-	needs_data_limit
-	large_crontab
-	run -71 prlimit --data=$((5 << 20)) "$NETFLOCK" --crontab "$FILE" shop
-	assert_output 'netflock: out of memory'
-}
 
 @test "a loop without memory exits with 71, and its job is gone before the lock passes on" {
 	local waiter

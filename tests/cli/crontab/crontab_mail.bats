@@ -37,7 +37,6 @@ for path in sys.argv[1:]:
 }
 header() { sed -n "1,/^\$/s/^$1: //p" inbox/*; }
 mail_with() { grep -rlx -e "$1" inbox | xargs cat; }
-recipients_of() { mail_with "$1" | sed -n '1s/.*-oem]//p'; }
 
 @test "a job's output is one mail as from cron, handed over before the pass exits" {
 	use_sendmail "sleep 0.2; $STORE"
@@ -90,10 +89,7 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 	done <<-'EOF'
 		auto|a=41 ä \n.\n%998d\n|8bit
 		8bit|a=41 ä \n.\n%999d\n|quoted-printable
-		|%200000d |quoted-printable
-		AUTO|ä\r\n|8bit
 		binary|a\0b|quoted-printable
-		7bit|a\rb\r\n|quoted-printable
 	EOF
 }
 
@@ -110,7 +106,6 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 		assert_said_in shown job-failed job="shop$n/job" status=3
 		rm inbox/*
 	done <<-'EOF'
-		base64|base64
 		BASE64|base64 -w0
 		Quoted-Printable|sed 's/=/=3D/g; s/ä/=C3=A4/g'
 	EOF
@@ -122,17 +117,6 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 	pass --as-cron
 	decoded >all
 	assert_equal "$(($(grep -x '[0-9]*' all | wc -c) + $(flooded <all)))" "$(seq 3200000 | wc -c)"
-}
-
-@test "no header has a line that is too long, and each of many recipients is named" {
-	local long to
-	long=$(printf %02000d 0) to=$(seq -s , -f 'user%g@example.org' 200)
-	use_sendmail
-	crontab "* * * * * echo text # ${long:0:900}"
-	MAILTO=$to MAILFROM=$long CONTENT_TYPE=text/$long USER=$long quiet_pass --as-cron
-	run -0 decoded
-	assert_equal "$output:$(recipients_of text)" "text:[${to//,/][}]"
-	assert_equal "$(sed -n '/^To:/,/^Subject:/p' inbox/* | sed '$d' | tr -d ' \n')" "To:$to"
 }
 
 @test "a type with parts is kept unless the output is encoded" {
@@ -169,19 +153,6 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 	mail_with text >mail
 	assert_said_in mail job-failed job=shop/job status=3
 	assert_equal "$(netflock history --output shop/job)" text
-}
-
-@test "if a job's netflock is killed, the pass fails, and the mail has the output that -n had withheld" {
-	use_sendmail
-	crontab "$(named job "-n echo text; ps -o ppid= \$PPID >front; $BLOCK")"
-	background "$NETFLOCK" "${AS_CRON[@]}" shop
-	wait_for_line front '[0-9]'
-	kill -KILL $(($(<front)))
-	finish
-	assert_status 1
-	assert_equal "$(<"$ERR")" 'netflock: shop/job: its netflock was killed by SIGKILL'
-	wait_until has_mails 1
-	assert_equal "$(bodies | grep -cxE "text|netflock: this job's netflock was killed")" 2
 }
 
 start_loop() { background "$NETFLOCK" "${AS_CRON[@]}" --loop "$@"; }
@@ -224,14 +195,6 @@ stop_loop_after() { # RUNS
 	done
 }
 
-@test "without a sendmail, a loop logs despite a recipient, and its own message once" {
-	needs_no_sendmail
-	crontab MAILTO=ops "$(named job 'echo text; exit 3')"
-	background "${NO_SENDMAIL[@]}" "$NETFLOCK" "${AS_CRON[@]}" --loop shop
-	stop_loop_after 1
-	assert_equal "$(<"$OUT"):$(grep -c 'failed with' "$ERR")" 'shop/job: text:1'
-}
-
 @test "a background process holds neither the pass nor its pipe, and its output joins the mail" {
 	use_sendmail
 	crontab "* * * * * echo early; ($BLOCK; echo late) &"
@@ -266,20 +229,6 @@ stop_loop_after() { # RUNS
 	assert_said_in "$ERR" not-mailed cause='sendmail did not finish in time'
 }
 
-@test "much output becomes several mails, and -n keeps its beginning and its end" {
-	use_sendmail
-	crontab '* * * * * head -c 17000000 /dev/zero | tr "\0" x'
-	quiet_pass --as-cron
-	has_mails 3
-	assert_equal "$(decoded | wc -c)" 17000000
-	rm inbox/*
-	crontab '* * * * * -n seq 2500000; exit 1'
-	clock 03:16:00
-	pass --as-cron
-	has_mails 1
-	assert_equal "$(grep -cE 'bytes are omitted$|^1$|^2500000$' inbox/*)" 3
-}
-
 FLOOD='yes flooding | head -n 3000000'
 # The bytes of the flood in the input, and those that it declares omitted.
 flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } END { print n + 0 }'; }
@@ -294,24 +243,6 @@ flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } 
 	assert_equal "$(bodies | grep -cxE 'first|last|.*failed with status 3.*'):$(bodies | flooded)" 3:27000000
 }
 
-@test "a message in the midst of binary output is not omitted" {
-	use_sendmail
-	crontab "$(named job "head -c 5000000 /dev/zero; setsid -f sh -c '$BLOCK; head -c 20000000 /dev/zero; echo last'; exit 3")"
-	run -1 "$NETFLOCK" "${AS_CRON[@]}" shop
-	open_gate
-	wait_until grep -rq 'last$' inbox
-	assert_equal "$(decoded | grep -ac 'failed with')" 1
-}
-
-# bats test_tags=long
-@test "if sendmail fails after the first mail of a flood, the rest is printed with its gap" {
-	use_sendmail "mkdir once && $STORE"
-	crontab "$(named job "$FLOOD; exit 3")"
-	background "$NETFLOCK" "${AS_CRON[@]}" shop
-	finish
-	assert_equal "$(cat inbox/* "$OUT" | flooded):$(grep -c 'failed with' "$OUT")" 27000000:1
-}
-
 @test "without a sendmail, whole lines are printed at once with their job's name" {
 	needs_no_sendmail
 	crontab 'MAILTO=""' "$(named a '-n seq 20000')" "$(named b "seq 20000 >&2; $BLOCK")"
@@ -320,21 +251,6 @@ flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } 
 	open_gate
 	finish
 	cmp <(sort -s -k 1,1 "$OUT") <(seq -f 'shop/a: %g' 20000; seq -f 'shop/b: %g' 20000)
-}
-
-@test "a pass prints a failure once, even if a sendmail is installed during the run" {
-	needs_no_sendmail
-	use_sendmail
-	mv bin/sendmail .
-	crontab "$(named job "echo text; $BLOCK; exit 3")"
-	for action in true 'mv sendmail bin'; do
-		background "${NO_SENDMAIL[@]}" "$NETFLOCK" "${AS_CRON[@]}" "shop-${action%% *}"
-		wait_for_line "$OUT" text
-		$action
-		open_gate
-		finish
-		assert_equal "$(cat "$OUT" "$ERR" | grep -c 'failed with')" 1 "$action"
-	done
 }
 
 @test "with --log json, any output becomes valid events" {

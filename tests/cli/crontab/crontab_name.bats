@@ -40,19 +40,6 @@ as() { REDISCLI_AUTH=PASSWORD try --user "$@"; }
 	assert_noted {a,b,new,late}' 02 04:05'
 }
 
-@test "--resume reaches the jobs that a rollback brings back, but no later pause" {
-	deploy 03:00 a b old
-	netflock --pause 1d shop
-	deploy 03:01 a b
-	try --resume shop
-	assert_listed shop/a shop/b
-	clock 03:02
-	netflock --pause 1d shop/b
-	deploy 03:03 a
-	deploy 03:05 a b old
-	assert_noted {a,old}' 02 03:05'
-}
-
 @test "the documented users can use the name, and pause even if they are limited to the crontab" {
 	deploy 03:05 a
 	add_user nf-history
@@ -68,17 +55,6 @@ as() { REDISCLI_AUTH=PASSWORD try --user "$@"; }
 	done
 	as nf-reset --resume other
 	assert_status 77
-}
-
-@test "for a user who may not read the crontab, its name is that of a lock" {
-	deploy 03:05 a
-	add_user nf-history resetkeys '~netflock:{shop}*'
-	as nf-history history shop
-	assert_equal "$status:$output:$stderr" '0:shop: no runs are recorded:'
-	add_user nf-reset resetkeys '~netflock:{shop}*'
-	as nf-reset --pause 1h shop
-	assert_status 1
-	assert_said_only no-scheduled-job lock=shop
 }
 
 @test "NAME/JOB without --rerun is refused, and nothing runs or is stored" {

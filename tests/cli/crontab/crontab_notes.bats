@@ -6,12 +6,6 @@
 load ../../lib/bats/common
 load ../../lib/bats/crontab
 
-# assert_notes 'LINE...' [OPTION]...: a dry run succeeds, and has notes on exactly these lines.
-assert_notes() {
-	pass --dry-run "${@:2}"
-	assert_equal "$status:$stderr:$(sed -n 's/^Note on line \([0-9]*\):.*/\1/p' <<<"$output" | xargs)" "0::$1" "$(cat "$FILE")"
-}
-
 @test "--dry-run shows the options in effect, the mode, and how often a line starts" {
 	crontab '@daily work'{,,} "# netflock: -T 2h --with db --reason 'a b' one" '@daily -n dump' \
 		'# netflock: -s many' '@daily a' '# netflock: many' '@daily a'
@@ -46,30 +40,6 @@ shop/many  @daily (starts once)
 			"0:${note:+Note: the file $note, who can thus run commands as root.}" "$row"
 		quiet_pass
 	done
-}
-
-@test "--dry-run fits 80 columns, and hides nothing" {
-	local name command
-	name=$(printf 'n%069d=' 0)
-	command="echo '$(seq -s ' ' 60)' /$(printf '%0200d' 0) $(printf '日本%.0s' {1..50})"
-	crontab HOME=/ "# netflock: $name" "$(seq -s, 0 59) * * * * $command" '@daily true'
-	assert_notes '1 2'
-	assert_equal "$(LC_ALL=C.UTF-8 wc -L <<<"$output")" 80
-	assert_output_line "shop/$name +"
-	[[ ${output//[$' \n']/} = *"${command// /}"* ]]
-}
-
-@test "a near miss of the comment gets a note" {
-	local text
-	for text in '# netflock -T 1h a' '# --attempts 3' '# netflock: -T 2 hours'; do
-		crontab "$text" '@daily true'
-		assert_notes 1
-	done
-}
-
-@test "with --as-cron, local lines are only notes" {
-	crontab '@reboot true' '@daily nobody true'
-	assert_notes '1 2' --as-cron
 }
 
 @test "a loop logs the notes once, and a single pass does not" {

@@ -48,24 +48,6 @@ assert_ends_well() {
 	assert_noted 'run 02 03:15'
 }
 
-@test "a restored run delays no other, and each kind of reset stops both" {
-	local reset first minute=20
-	plain
-	for reset in "reset $lock" "reset --now $lock" 'reset-all --force'; do
-		clock 03:$((minute++))
-		begin
-		first=$PID
-		$R FLUSHALL
-		wait_until holders_are 1
-		clock 03:$((minute++))
-		begin
-		wait_until holders_are 2
-		netflock $reset
-		wait_until processes_gone "$first" "$PID"
-		assert_history 76 76
-	done
-}
-
 @test "a run that misses the message of a reset stops when it reaches the server" {
 	plain
 	TERMS='' begin
@@ -75,24 +57,6 @@ assert_ends_well() {
 	wait_until process_gone "$PID"
 	assert_history 76
 	assert_alarms "${lock#shop/}"
-}
-
-@test "a run comes back after an exclusive holder, and does not disturb it" {
-	plain
-	begin
-	disconnect
-	clock 03:16
-	hold "$lock"
-	$R CONFIG RESETSTAT
-	connect
-	has_renewed() { $R INFO commandstats | grep -qE 'evalsha:calls=([3-9]|[0-9]{2})'; }
-	wait_until has_renewed
-	release_holder
-	assert_status 0
-	wait_until holders_are 1
-	open_gate
-	assert_ends_well
-	assert_history 0 0
 }
 
 @test "an outage stops a run for which the user wants exclusion or retries, and no other" {

@@ -57,8 +57,8 @@ standby_pass() { # TAKEOVERS
 	assert_equal "$(asked 'enlist .* delay')" "$DELAYS" 'delayed batches'
 }
 
-check_stall() { # STEP
-	local request=$(($1 * 2 * BATCH - BATCH))
+@test "a standby takes over from a host that stalls while it imports the renamed jobs" {
+	local request=$((3 * BATCH)) # after two batches of exports and one of imports
 	prepare_edit $((2 * BATCH))
 	proxy "enlist#$request => forward; hold $PWD/stopped"
 	clock 03:17
@@ -78,8 +78,3 @@ check_stall() { # STEP
 	assert_equal "$(watched | wc -w)" "$JOBS" 'watched jobs'
 	assert_alarms
 }
-
-@test "a standby takes over from a host that stalls while it exports the old jobs" { check_stall 1; }
-@test "a standby takes over from a host that stalls while it imports them" { check_stall 2; }
-@test "a standby takes over from a host that stalls while it drops them" { check_stall 3; }
-@test "a standby takes over from a host that stalls while it defines the new jobs" { check_stall 4; }

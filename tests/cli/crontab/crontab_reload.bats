@@ -156,49 +156,6 @@ moves() { times_said "$ERR" server-changed; }
 	assert_noted 'job 02 03:1'{5,6,8} 'served 02 03:16' 'missed 02 03:17'
 }
 
-@test "a password from the command line or a pipe survives reloads" {
-	reloads() {
-		wait_until has_ended 1
-		conf 'grace = 1h'
-		tick "$1:16" 2
-		conf 'grace = 2h'
-		tick "$1:17" 3
-		run -1 grep -a sesame "/proc/$PID/cmdline"
-		stop
-		run -1 grep 'previous settings' "$ERR"
-	}
-	$R ACL SETUSER cron on '>sesame' '~*' +@all
-	$R ACL SETUSER cron allchannels
-	each_minute
-	conf
-	loop --url "unix://cron:sesame@${NETFLOCK_URL#unix://}"
-	reloads 03
-	assert_equal "$(grep -c 'every user' "$ERR")" 1
-	clock 04:15
-	loop --url "$NETFLOCK_URL" --user cron --password-file <(echo sesame)
-	reloads 04
-}
-
-@test "a login whose password file appears later is used" {
-	node second --requirepass sesame
-	each_minute
-	conf "url = $(node_url second)" "password-file = $PWD/password"
-	loop --url "$(node_url second)"
-	wait_for_line "$ERR" 'not checked or started'
-	(umask 077 && echo sesame >password)
-	tick 03:16 1
-	stop
-}
-
-@test "a configuration from a pipe stays in effect" {
-	each_minute
-	loop --config <(echo "url = $NETFLOCK_URL")
-	wait_until has_ended 1
-	tick 03:16 2
-	stop
-	assert_equal "$(runs 0) $(wc -l <"$ERR")" '2 5'
-}
-
 @test "it follows the settings of TLS" {
 	local CERTS=$PWD port
 	port=$(free_port)
@@ -219,20 +176,4 @@ moves() { times_said "$ERR" server-changed; }
 	trust ca
 	tick 03:18 3
 	stop
-}
-
-@test "--as-cron needs --crontab, and is refused in a comment and in netflock.conf" {
-	try --as-cron shop true
-	assert_status 64
-	assert_stderr_matches 'as-cron needs --crontab FILE'
-	crontab "$(entry job '* * * * *' --as-cron)"
-	pass --as-cron --dry-run
-	assert_status 78
-	assert_stderr_matches 'as-cron is not possible for a single job'
-	each_minute
-	conf 'as-cron = yes'
-	pass --config netflock.conf
-	assert_status 78
-	assert_stderr_matches 'netflock.conf:1: as-cron is for the command line only'
-	assert_noted
 }

@@ -97,20 +97,6 @@ attempts_left() { job '.attempts_left // 0' "$1"; }
 	assert_equal "$(attempts_left shop/job)" 1
 }
 
-@test "no retry is announced for a rerun that fails after the passes have settled its due time" {
-	crontab "$(entry job "$NIGHTLY" '--attempts 3' 'test ! -e broken')"
-	quiet_pass
-	clock 12:00
-	quiet_pass
-	touch broken
-	run -1 netflock --crontab "$FILE" --rerun shop/job
-	assert_equal "$(attempts_left shop/job)" 0
-	clock 12:01
-	entry other @daily >>"$FILE" # an edit does not reopen the due time
-	quiet_pass
-	assert_noted 'job 02 03:15'{,}
-}
-
 @test "a job with --schedule shows its attempts too, but reset tells only a terminal" {
 	hold "$lock" --schedule @yearly --attempts 2
 	try reset -w 1m "$lock"

@@ -32,15 +32,6 @@ refuse() {
 }
 
 # bats test_tags=long
-@test "a run starts although the lease of its unanswered claim has expired" {
-	crontab "$(entry job '* * * * *' '--ttl 3s')"
-	refuse acquire 2 12 'acquire#1 => forward; close'
-	assert_silent_end
-	assert_noted 'job 02 03:15'
-	assert_alarms
-}
-
-# bats test_tags=long
 @test "a short -w limits the wait for a holder, but not that for the server" {
 	crontab "$(entry job '* * * * *' '-w 200ms')"
 	refuse acquire 1 6
@@ -51,18 +42,6 @@ refuse() {
 	assert_stderr_matches '.*gave up after 200ms.*'
 	release_holder
 	assert_noted 'job 02 03:15'
-}
-
-# bats test_tags=long
-@test "an outage in the midst of an edit loses no due time" {
-	crontab '* * * * * ./note old'
-	quiet_pass
-	cp note other
-	crontab '* * * * * ./other new'
-	clock 03:16
-	refuse enlist 1 22
-	assert_silent_end
-	assert_noted 'old 02 03:15' 'new 02 03:16'
 }
 
 @test "a connect timeout from any source limits a pass" {

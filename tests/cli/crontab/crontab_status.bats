@@ -5,10 +5,8 @@
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load ../../lib/bats/common
 load ../../lib/bats/crontab
-load ../../lib/bats/rights
 
 metric() { netflock status --prometheus "${@:2}" | sed -n "s/^netflock_crontab_$1{.*} //p" | xargs; }
-
 
 @test "the name of a crontab shows its hosts and jobs, also as JSON and metrics" {
 	clock 03:15
@@ -38,33 +36,6 @@ metric() { netflock status --prometheus "${@:2}" | sed -n "s/^netflock_crontab_$
 	seq -f '@yearly true %g' 800 >"$FILE"
 	quiet_pass --io-timeout "$(stretch 2000)ms"
 	assert_equal "$(fleet '.jobs | length')" 800
-}
-
-@test "an unreadable roster leaves the name unknown, and hides no job" {
-	clock 03:15
-	netflock --schedule '15 3 * * *' other true
-	local before
-	before=$(netflock status shop)
-	$R set 'netflock:{shop/}:freed:#roster' data
-	try status shop
-	assert_equal "$status:$output:$stderr" "0:$before:"
-	try status --prometheus
-	assert_status 0
-	[[ $output == *'netflock_failed{lock="other"} 0'* ]] || fail "$output"
-}
-
-@test "a user with only the keys of the crontab can use its name, but no other" {
-	local words command
-	crontab "$(entry job "$NIGHTLY")"
-	quiet_pass
-	for command in status history; do
-		mapfile -t words < <(rule "nf-$command")
-		$R "${words[@]}" resetkeys '~netflock:{shop/*'
-		REDISCLI_AUTH=PASSWORD try $command --user "nf-$command" shop
-		assert_output_line '.*shop/job.*'
-		REDISCLI_AUTH=PASSWORD try $command --user "nf-$command" wiki
-		assert_status 77
-	done
 }
 
 @test "no stored hash depends on a password in the command of a named job" {

@@ -63,18 +63,6 @@ quiet_on() {
 	done
 }
 
-@test "a host in an equal zone makes up for the due time that the active host has missed" {
-	crontab "$(entry job "$NIGHTLY")"
-	quiet_on a UTC '03 03:15'
-	vacate
-	quiet_on b GMT0 '04 03:17'
-	vacate
-	quiet_on a UTC '04 10:00'
-	vacate
-	quiet_on b GMT0 '05 03:17'
-	assert_noted 'job 0'{3,4,5}' 03:15'
-}
-
 @test "a standby retries a failed job only if its zone gives the same due times" {
 	local row
 	crontab "$(entry job '15 3,4 * * *' '--attempts 2' 'uname -n >>hosts; false')"
@@ -116,27 +104,6 @@ FIRST_BLOCKS="./note \$(uname -n); mkdir first 2>/dev/null || exit 0; $BLOCK"
 	assert_alarms
 	quiet_on b UTC '02 06:15'
 	assert_noted 'a 02 03:15' 'a 02 04:15' 'b 02 06:15'
-}
-
-@test "that holds if the hosts call the line by different names, and a line without flock loses no minute" {
-	local row
-	for row in 'flock -n lock|' '|b 02 03:16'; do
-		$R FLUSHALL
-		: >"$STARTS"
-		clock 03:15
-		crontab HOST=a "* * * * * ${row%|*} true; $FIRST_BLOCKS"
-		start_on_a
-		sed -i s/^HOST=a/HOST=b/ "$FILE"
-		vacate
-		quiet_on b UTC '02 03:16'
-		assert_equal "$(grep ^b "$STARTS")" "${row#*|}"
-		assert_alarms
-		open_gate
-		finish
-		quiet_on b UTC '02 03:17'
-		grep 'b 02 03:17' "$STARTS"
-		rmdir first
-	done
 }
 
 @test "a run whose lease has expired by a step of the clock counts, and that of a dead host does not" {

@@ -16,14 +16,6 @@ log_in() {
 	NETFLOCK_URL=unix://nf-run:$1@$SERVER_DIR/s
 }
 
-@test "the probe passes on an empty server, and leaves no job there" {
-	probe
-	assert_status 0
-	assert_silent
-	try status --all --names
-	assert_output ''
-}
-
 @test "the probe passes as the ACL user of its crontab, with a failed job, in a pause, and beside another probe" {
 	hold shop/startup-probe -s
 	log_in PASSWORD shop

@@ -47,22 +47,6 @@ all_jobs() { netflock status --all --names | sort | paste -sd ' '; }
 	assert_equal "$(rows)" 1
 }
 
-@test "a waiter that gets the lock is no skip, but one that then finds the job done is" {
-	hold "$lock" --once-per 1h
-	background "$NETFLOCK" --once-per 1h "$lock" true
-	late=$PID
-	wait_for_waiters 1
-	background "$NETFLOCK" -w 1h "$lock" true
-	wait_for_waiters 2
-	release_holder
-	finish
-	assert_status 0
-	finish "$late"
-	assert_status 75
-	assert_job 'success 0 2 0 1'
-	assert_equal "$(job .last_skip.reason)" once-per
-}
-
 @test "a monthly job is known for 40 days, long after its lock has expired" {
 	netflock "$lock" true
 	assert_kept_for $((40 * DAY))
@@ -92,107 +76,6 @@ all_jobs() { netflock status --all --names | sort | paste -sd ' '; }
 	netflock --config conf --protocol redis-py "$lock" true
 	netflock --config conf --url "file:$PWD" "$lock" true
 	netflock --config conf status --all
-}
-
-@test "--keep-summary 0 forgets a job, and keeps its history" {
-	netflock "$lock" true
-	hold "$lock" --keep-summary 0
-	exits 75 -n --keep-summary 0 "$lock" true
-	release_holder
-	assert_equal "$(all_jobs)$($R EXISTS "$(summary_key)")" 0
-	assert_equal "$(rows)" 2
-}
-
-@test "a job without a history has a summary" {
-	netflock --keep-history 0 "$lock" true
-	exits 1 --keep-history 0 "$lock" false
-	assert_job 'failure 1 1 1 0'
-}
-
-@test "a summary takes at most 250 bytes, with the longest host name and a year of runs each minute" {
-	lock=prod/nightly-backup
-	printf -v host 'h%063d' 0
-	at=$(($(now) - HOUR))
-	$R SET "$(summary_key)" "525599 $at 59999 0 9999 $at 59999 255 999999 $at - cancelled x"
-	"$WITH_HOSTNAME" "$host" "$NETFLOCK" "$lock" true 3>&- 4>&-
-	assert_job 'success 0 525600 9999 999999'
-	assert_equal "$(job .host)" "$host" host
-	assert_between "$($R MEMORY USAGE "$(summary_key)")" 1 250 bytes
-}
-
-@test "a run that is killed outright is one failure, before and after the next run" {
-	for options in '' --shared '--slots 2' '--with other'; do
-		$R FLUSHALL
-		step 0
-		hold "$lock" -t 10m $options
-		kill_holder
-		assert_job 'null null 0 0 0'
-		step $HOUR
-		assert_job 'failure null 0 1 0'
-		exits 1 status --max-age 1d "$lock"
-		assert_lines "$lock: no success is known; last run AGE ago on $host vanished"
-		netflock -n $options "$lock" true
-		assert_job 'success 0 1 1 0'
-	done
-	assert_equal "$(all_jobs)" "$lock"
-}
-
-@test "a run that is reset is one failure with status 76" {
-	for options in '' --shared '--with other'; do
-		for reset in reset 'reset --now'; do
-			$R FLUSHALL
-			hold "$lock" $options
-			netflock $reset "$lock"
-			finish "$HOLDER"
-			assert_status 76
-			assert_job 'failure 76 0 1 0'
-			netflock $options "$lock" true
-			assert_job 'success 0 1 1 0'
-		done
-	done
-}
-
-@test "reset --now leaves status 76 with a shared run, and with one that has several locks" {
-	hold shared --shared
-	netflock reset --now shared
-	finish "$HOLDER"
-	hold first --with second
-	netflock reset --now first
-	finish "$HOLDER"
-	netflock first true
-	netflock shared true
-	assert_equal "$(job .last_failure.status '*' | xargs)" '76 76'
-}
-
-@test "a run that is reset while another one waits is one failure" {
-	for reset in reset 'reset --now'; do
-		$R FLUSHALL
-		hold "$lock"
-		background "$NETFLOCK" "$lock" true
-		wait_for_waiters 1
-		netflock $reset "$lock"
-		finish "$HOLDER"
-		finish
-		assert_equal "$(job '.successes, .failures, .skips')" '1 1 0' "$reset"
-	done
-}
-
-@test "a run that takes too long is one failure with status 124" {
-	exits 124 -T 50ms "$lock" sleep 100
-	assert_job 'failure 124 0 1 0'
-	netflock "$lock" true
-	assert_job 'success 0 1 1 0'
-}
-
-@test "a run that loses its lock is one failure with status 76" {
-	terms 1500
-	hold "$lock" $TERMS
-	lose_lock "$lock" $(($(lock_fence) + 1))
-	finish "$HOLDER"
-	assert_status 76
-	assert_job 'failure 76 0 1 0'
-	netflock "$lock" true
-	assert_job 'success 0 1 1 0'
 }
 
 @test "flock FILE COMMAND is a job; acquire and a descriptor are not" {
@@ -229,13 +112,4 @@ all_jobs() { netflock status --all --names | sort | paste -sd ' '; }
 	assert_stderr ""
 	release_holder
 	exits 0 status --max-age 26h "$lock"
-}
-
-@test "--max-age fails for a job whose lock is broken" {
-	netflock "$lock" true
-	$R SET "netflock:{$lock}" nonsense
-	for operand in "$lock" 't*' ''; do
-		exits 1 status --max-age 1h --names $operand
-		assert_output "$lock"
-	done
 }

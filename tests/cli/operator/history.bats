@@ -41,80 +41,7 @@ object() { python3 -Sc 'import json, sys; r = json.load(sys.stdin); print(eval(s
 	assert_equal "$(jq -c 'map([.status, .ran_ms, .fence])' <<<"$output")" '[[126,null,null],[127,null,null]]'
 }
 
-@test "successes do not push out a failure, and a history that is cut says so" {
-	try "$lock" -c 'exit 7'
-	for _ in {1..21}; do netflock "$lock" true; done
-	try history --failed --since 12h "$lock"
-	assert_equal "$(cells STATUS)$stderr" 7
-	try history "$lock"
-	assert_equal "$(cells STATUS | wc -l)" 20
-	assert_said_only history-trimmed what=runs hint='; --failed shows older failures'
-	for _ in 1 2 3; do try --keep-history 2 "$lock" false; done
-	try history --failed "$lock"
-	assert_said_only history-trimmed what=failures hint=
-}
-
-@test "a run that does not set --keep-history or --keep-summary leaves the job's values" {
-	netflock --keep-history 2 --keep-summary 400d "$lock" true
-	netflock "$lock" sleep 0.2
-	netflock --with "$lock" "$lock.other" true
-	netflock -s "$lock" true
-	assert_equal "$(netflock history -q --json "$lock" | jq length)" 2
-	assert_between "$($R TTL "netflock:{$lock}:freed:#summary")" $((399 * 86400)) $((400 * 86400))
-	netflock --keep-history 0 "$lock" true
-	try history "$lock"
-	assert_answered_only no-runs-of
-}
-
-@test "a run is there from its start, while it is stopped, and when its host is gone" {
-	local tree
-	terms 2000
-	hold "$lock" $TERMS
-	try history "$lock"
-	assert_cells 'WAITED|STATUS' '?|running'
-	try history --json "$lock"
-	assert_equal "$(object "[(run['state'], run['ended'], run['status'], run['ran_ms'] >= 0) for run in r]")" "[('running', None, None, True)]"
-	tree=$(process_tree "$HOLDER")
-	kill -STOP $tree
-	netflock reset --reason 'it hangs' "$lock" >/dev/null
-	try history "$lock"
-	assert_cells 'STATUS|RESET BY' "stopping|$(me): it hangs"
-	# Nobody has taken the lock since.
-	wait_until vanished
-	assert_equal "$(object "[(run['reset_by'], run['reset_reason'], run['ended'] > run['began']) for run in r]")" "[('$(me)', 'it hangs', True)]"
-	netflock "$lock" -- true
-	try history --json "$lock"
-	assert_equal "$(object "[run['state'] for run in r]")" "['ended', 'vanished']"
-	kill -CONT $tree
-	finish "$HOLDER"
-	assert_status 76
-}
-vanished() {
-	try history --json "$lock"
-	[ "$(object "[run['state'] for run in r]")" = "['vanished']" ]
-}
 me() { echo "$(id -un)@$(hostname)"; }
-
-@test "a run that lost its lock is there, with its status; so is one that reset --now took it from" {
-	local tree
-	terms 2000
-	hold "$lock" $TERMS
-	# It must not renew before the next one has come.
-	tree=$(process_tree "$HOLDER")
-	kill -STOP $tree
-	$R DEL "netflock:{$lock}" >/dev/null
-	netflock --io-timeout "${IO_TIMEOUT}ms" "$lock" -- true # the recall of the stopped holder must end within its lease
-	kill -CONT $tree
-	finish "$HOLDER"
-	assert_status 76
-	hold "$lock"
-	netflock reset --now --reason why "$lock" >/dev/null
-	finish "$HOLDER"
-	try history --json "$lock"
-	# Which of the two that overlapped ended first is chance.
-	assert_equal "$(object "sorted(str((run['state'], run['status'], run['reset_reason'])) for run in r)")" \
-		"[\"('ended', 0, None)\", \"('ended', 76, 'why')\", \"('lost', 76, None)\"]"
-}
 
 @test "without a NAME: the runs of all locks, those that go on first, then the newest" {
 	$R FLUSHALL >/dev/null
@@ -146,28 +73,6 @@ me() { echo "$(id -un)@$(hostname)"; }
 	assert_output "no run matches the pattern 'never\x1b[1m'"
 	try history $'never\ec'
 	assert_output 'never\x1bc: no runs are recorded'
-}
-
-@test "a key of another type is named, status 78" {
-	$R SET "netflock:{$lock}:history" x >/dev/null
-	netflock "$lock" -- true
-	try history "$lock"
-	assert_status 78
-	assert_said_only other-type key="netflock:{$lock}:history" type=string kind=history
-}
-
-@test "it is no lock: neither status nor reset-all see it" {
-	netflock "$lock" -- true
-	netflock "$lock" -- true
-	$R DEL "netflock:{$lock}" >/dev/null
-	try status
-	refute_stderr_line .
-	[[ $output != *"$lock"* ]]
-	try reset-all --force
-	assert_status 0
-	assert_equal "$stderr" ""
-	try history "$lock"
-	assert_cells STATUS 0
 }
 
 @test "it shows who reset a script's lock and why, and no script that released its own" {

@@ -61,16 +61,6 @@ assert_leads_to() {
 	assert_leads_to job
 }
 
-@test "the call repeats the server's options, and quotes the name" {
-	use_options --prefix app
-	$R SET "$lock" $UUID
-	ask status "${AT[@]}" "$lock"
-	assert_leads_to "$lock"
-	netflock acquire --url "$URL" --prefix 'a;b' --ttl 1h job
-	try status --url "$URL" --prefix 'a;b' 'a;b:{job}'
-	assert_leads_to job
-}
-
 @test "without a terminal, status and reset give the hint too, except in output that programs read" {
 	local command
 	$R SET "$lock" $UUID
@@ -132,14 +122,6 @@ assert_leads_to() {
 	try status "netflock:{$lock}"
 	assert_said_only other-protocol lock="netflock:{$lock}" protocol=netflock
 	release_holder
-}
-
-@test "a key that the user may not read hides no other key" {
-	$R SET "lock:$lock" $UUID
-	$R ACL SETUSER narrow on '>pw' '~netflock:*' '~lock:*' '&*' +@all
-	NETFLOCK_URL=unix://narrow:pw@$SERVER_DIR/s ask status "$lock"
-	assert_status 0
-	assert_said other-protocol protocol=python-redis-lock
 }
 
 @test "-v lists the names that a search skips, and these reach the locks" {

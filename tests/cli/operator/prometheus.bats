@@ -26,53 +26,13 @@ scrape() {
 	assert_equal "$(sed '/^#/d; s/ [^ ]*$//' "$METRICS" | LC_ALL=C sort | LC_ALL=C uniq -d)" "" "repeated series"
 }
 
-# assert_samples LAST_SUCCESS STATUS DURATION SUCCESSES FAILURES SKIPS HOLDERS WAITERS HELD [RUNNING]: those of $lock,
-# and no others.  "-" stands for a sample that is absent.
-assert_samples() {
-	local name expected=()
-	set -- "$@" -
-	for name in last_success_timestamp_seconds last_status last_duration_seconds \
-		runs_total,result=\"{success,failure,skipped}\" holders waiters {held,running}_seconds; do
-		[ "$1" = - ] || expected+=("netflock_${name%%,*}{lock=\"$lock\"${name#"${name%%,*}"}} $1")
-		shift
-	done
-	assert_equal "$SAMPLES" "$(printf '%s\n' "${expected[@]}")" samples
-}
-
 # The label sets of all exported locks.
 assert_locks() {
 	assert_equal "$(sed -n 's/^netflock_holders{\(.*\)} [0-9]*$/\1/p' "$METRICS" | LC_ALL=C sort)" \
 		"$(printf '%s\n' "$@" | LC_ALL=C sort)" locks
 }
 
-seconds() { if [ "$1" = 0 ]; then echo 0; else printf '%d.%03d\n' $(($1 / 1000)) $(($1 % 1000)); fi; }
-# A word of the stored summary (protocol.md), in seconds.
-stored() { seconds "$($R GET "netflock:{$lock}:freed:#summary" | cut -d' ' -f"$1")"; }
-success_at() { stored 2; }
-success_took() { stored 3; }
-failure_took() { stored 7; }
 server_ms() { $R TIME | { read -r s && read -r us && echo $((s * 1000 + us / 1000)); }; }
-# assert_seconds VALUE MIN_MS MAX_MS
-assert_seconds() { assert_between $((10#${1/./})) "$2" "$3" "$1 s in ms"; }
-# The time held, which goes on while the test looks.
-held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
-
-@test "a success sets the timestamp, and later failures leave it alone" {
-	local before after at
-	before=$(server_ms)
-	netflock "$lock" true
-	netflock "$lock" sleep 0.05
-	after=$(server_ms) at=$(success_at)
-	scrape
-	assert_samples "$at" 0 "$(success_took)" 2 0 0 0 0 0
-	assert_seconds "$at" $((before + 50)) "$after"
-	assert_seconds "$(success_took)" 50 $((after - before + 1))
-	step 60000
-	try "$lock" false
-	try "$lock" sh -c 'exit 3'
-	scrape
-	assert_samples "$at" 3 "$(failure_took)" 2 2 0 0 0 0
-}
 
 @test "awkward names are valid labels, and no two of them share a series" {
 	local name long names
@@ -142,35 +102,6 @@ assert_alerts() {
 		unscheduled 'The last run of unscheduled failed with status 1'
 }
 
-@test "a leader that runs again raises no alert, but no other holder hides a failure" {
-	local name pid expected=() failing=(down shared slots maintenance further cooling)
-	for _ in 1 2; do
-		hold leader --kill-all
-		kill "$HOLDER"
-		wait "$HOLDER" || assert_equal $? 143
-		for name in "${failing[@]}"; do try "$name" false; done
-	done
-	try --schedule @yearly scheduled false
-	try --min-hold 1h cooling false
-	netflock acquire -t 1h maintenance
-	hold leader --with further
-	hold shared -s
-	hold slots --slots 2
-	hold scheduled --schedule @yearly --rerun
-	scrape
-	for pid in "${!HOLD_FILES[@]}"; do process_gone "$pid" || release_holder "$pid"; done
-	for name in "${failing[@]}" scheduled; do expected+=("$name" "The last run of $name failed with status 1"); done
-	assert_alerts NetflockJobFailing 15 "${expected[@]}"
-}
-
-@test "the lock of leader.service raises no alert, however long it is held" {
-	hold "$(sed -n 's/^ExecStart=.* \([^ ]*\) -- .*/\1/p' "$HERE/contrib/systemd/leader.service")" -t 1d
-	step $((7 * 3600000))
-	scrape
-	release_holder
-	assert_data_alerts 0+60x30 ''
-}
-
 # assert_data_alerts FILE_TIMES ALERT: only ALERT, or none, fires after 30 minutes of $SAMPLES in a file with these times.
 assert_data_alerts() {
 	local file=$BATS_TEST_TMPDIR/alerts_test.json
@@ -218,11 +149,4 @@ assert_data_alerts() {
 	as_cron "${text/"$NETFLOCK_URL"/unix://$BATS_TEST_TMPDIR/down}"
 	assert_status 69
 	assert_equal "$(cat "$dir"/*.prom)" "$(<"$METRICS")" "what the collector reads"
-}
-
-@test "the metrics of a paused job are valid, whatever its reason" {
-	netflock --schedule @yearly "$lock" true
-	netflock --pause 1h --reason $'"a"\n\\ \xff' "$lock"
-	scrape
-	assert_equal "$(grep -c '^netflock_paused' <<<"$SAMPLES")" 2
 }

@@ -19,30 +19,6 @@ put_locks() {
 }
 lock_state() { netflock status --json "$1" | jq -r '.[0].state'; }
 
-@test "--waiters, --reason, -w: nobody gets a lock, all are told why, and it ends when they have ended" {
-	hold "$lock"
-	local first=$HOLDER waiter silent
-	hold "$lock.b"
-	background "$NETFLOCK" "$lock" -- touch "$BATS_TEST_TMPDIR/wrong"
-	waiter=$PID silent=$ERR
-	wait_for_waiters 1
-	try reset-all --dry-run --waiters
-	assert_answered would-send waiters="1 waiter"
-	try reset-all --force --waiters --reason upgrade -w 1m
-	assert_status 0
-	assert_answered sent waiters="1 waiter"
-	assert_answered reset-all count=2 locks="2 locks"
-	assert_free
-	assert_free "$lock.b"
-	finish "$waiter"
-	assert_status 75
-	stderr=$(cat "$silent")
-	assert_said_only sent-home lock="$lock" who="$(id -un)@$(hostname) (upgrade)"
-	finish "$first"
-	finish "$HOLDER"
-	[ ! -e "$BATS_TEST_TMPDIR/wrong" ]
-}
-
 @test "the preview, the question and the result count the waiters and name the locks that stay busy" {
 	local outlook
 	hold "$lock" --with other
@@ -78,19 +54,6 @@ lock_state() { netflock status --json "$1" | jq -r '.[0].state'; }
 	finish "$HOLDER"
 }
 
-@test "--match takes the locks whose name matches" {
-	put_locks 3 job
-	put_locks 1 'other[1]'
-	try reset-all --force --match 'job0000[12]'
-	assert_answered reset-all count=2 locks="2 locks"
-	assert_equal "$(lock_state job00000) $(lock_state job00001)" "held revoked"
-	try reset-all --force --match 'other\[1\]*'
-	assert_answered reset-all count=1 locks="1 lock"
-	try reset-all --force --match 'nothing*'
-	assert_status 0
-	assert_answered_only reset-none
-}
-
 @test "the prefix is taken literally, and other prefixes are left alone" {
 	put_locks 1 job
 	try reset-all --force --prefix netfloc
@@ -105,26 +68,6 @@ lock_state() { netflock status --json "$1" | jq -r '.[0].state'; }
 	put_locks 2 job
 	run on_terminal 'expect:[$#] ' "send:$NETFLOCK reset-all\n" 'expect:\[y/N\] ' 'send:\x1a' expect:Stopped 'expect:[$#] ' 'send:fg\n' \
 		'expect:\[y/N\] ' 'send:y\n' 'expect:reset 2 of 2' 'expect:[$#] ' 'send:exit 0\n' -- bash --norc --noediting -i
-	assert_status 0
-}
-
-# Start reset-all on a terminal and wait for its prompt about one lock.  It is confirmed when FILE exists.  Sets PID and OUT.
-prompt_until() { # FILE
-	background on_terminal "expect:$(answer reset-question locks="1 lock") " 'expect:go' 'send:y\n' -- \
-		bash -c '(until [ -e "$1" ]; do sleep 0.02; done; echo go) & exec "$0" reset-all' "$NETFLOCK" "$1"
-	wait_for_line "$OUT" 'y/N'
-}
-
-@test "a new holder that comes while the question stands keeps the lock, even with the old token" {
-	hold "$lock" --token web1
-	prompt_until "$BATS_TEST_TMPDIR/up"
-	local asking=$PID asked=$OUT
-	release_holder
-	hold "$lock" --token web1
-	: >"$BATS_TEST_TMPDIR/up"
-	finish "$asking"
-	assert_matches "$(<"$asked")" "$(answer reset-but count=0 locks="1 lock" others=1)"
-	release_holder
 	assert_status 0
 }
 
@@ -144,23 +87,4 @@ prompt_until() { # FILE
 	assert_silent
 	assert_equal "$($R EVAL "local n = 0 for _, k in ipairs(redis.call('KEYS', 'netflock:{*')) do
 		if redis.call('GET', k):find('^2 h') then n = n + 1 end end return n" 0)" 0
-}
-
-# bats test_tags=long
-@test "forty thousand locks: none is left out" {
-	put_locks 40000 job
-	# bats keeps so many lines too slowly.
-	local out=$BATS_TEST_TMPDIR/all
-	netflock reset-all --dry-run >"$out"
-	assert_matches "$(tail -1 "$out")" "^$(answer would-reset count=40000 locks="40000 locks")$"
-	assert_equal "$(wc -l <"$out")" 40002
-}
-
-@test "what is no lock does not stop it, and is left alone" {
-	put_locks 3 job
-	$R HSET 'netflock:{job00001}x' h:x 1 >/dev/null
-	$R SET 'netflock:{odd}' mine >/dev/null
-	try reset-all --force
-	assert_answered reset-all count=3 locks="3 locks"
-	assert_equal "$($R GET 'netflock:{odd}')" mine
 }

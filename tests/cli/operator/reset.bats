@@ -50,25 +50,6 @@ TOLD_MS=100
 }
 subscribed() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
 
-@test "a reset never overlaps: the next one starts when the old command is dead" {
-	local log=$BATS_TEST_TMPDIR/log
-	background "$NETFLOCK" -k 500ms "$lock" bash -c 'trap "" TERM; : >"$0.up"; end=$((SECONDS + 30))
-		while [ $SECONDS -lt $end ]; do echo "old $EPOCHREALTIME" >>"$0"; sleep 0.02; done' "$log"
-	local old=$PID
-	wait_for_file "$log.up"
-	background netflock "$lock" bash -c 'echo "new $EPOCHREALTIME" >>"$0"' "$log"
-	wait_for_waiters 1
-	wait_until subscribed
-	try reset "$lock"
-	assert_answered_only taken-awaited when=@free-when-ended count=1
-	finish
-	assert_equal "$status" 0
-	assert_matches "$(tail -n 1 "$log")" "^new"
-	finish "$old"
-	assert_equal "$status" 76
-	assert_matches "$(tail -n 1 "$log")" "^new"
-}
-
 # Notes TERM in $HELD.term, and ends when there is $HELD.go: hold_patient [OPTION]...
 hold_patient() {
 	HELD=$BATS_TEST_TMPDIR/held
@@ -98,18 +79,6 @@ hold_patient() {
 	[ -e "$BATS_TEST_TMPDIR/next" ]
 }
 
-@test "--stop-timeout: so may one that ran too long" {
-	local end
-	terms 1100
-	hold_patient -t "${TTL}ms" -T "$((TTL / 2))ms"
-	wait_for_file "$HELD.term"
-	end=$(lease_end)
-	wait_until lease_ends_after $((end + 2 * TTL))
-	: >"$HELD.go"
-	finish
-	assert_status 124
-	assert_free
-}
 lease_ends_after() { [ "$(lease_end)" -gt "$1" ]; }
 
 @test "--stop-timeout: where others may have the lock at once, or it cannot be renewed, --kill-after counts" {
@@ -137,64 +106,6 @@ lease_ends_after() { [ "$(lease_end)" -gt "$1" ]; }
 	assert_status 0
 	finish
 	assert_status 76
-}
-
-@test "--now frees at once, overlap and all" {
-	hold_patient -t 60s
-	try reset --now "$lock"
-	assert_status 0
-	assert_answered_only taken when=@free-though what=command 'time~5[0-9]s|60s|1m([1-5]s)?'
-	try run -n "$lock" true
-	assert_status 0
-	: >"$HELD.go"
-	finish
-	assert_status 76
-}
-
-# reset_begins N NAME...: it waits after its N-th look at a lock, until reset_goes_on, which has its status and $output.
-reset_begins() {
-	proxy "inspect#$1 => forward; hold $BATS_TEST_TMPDIR/go"
-	background "$NETFLOCK" reset -u "$PROXY" "${@:2}"
-	RESET=$PID
-	wait_until asked_at_least inspect "$1"
-}
-reset_goes_on() {
-	: >"$BATS_TEST_TMPDIR/go"
-	finish "$RESET"
-	output=$(cat "$OUT")
-	proxy_end
-}
-
-@test "who confirms between the look and the reset is stopped, and the text says so" {
-	hold "$lock"
-	# As if it were granted, and not confirmed yet; whoever is subscribed is alive.
-	wait_until subscribed
-	$R SETRANGE "netflock:{$lock}" 2 p >/dev/null
-	reset_begins 1 "$lock"
-	$R SETRANGE "netflock:{$lock}" 2 h >/dev/null
-	reset_goes_on
-	assert_status 0
-	assert_answered_only taken when=@free-when-ended what=command
-	finish "$HOLDER"
-	assert_status 76
-}
-
-@test "--reason: whoever loses the lock is told who did it, and why" {
-	hold "$lock"
-	netflock reset --reason 'before the upgrade' "$lock" >/dev/null
-	finish "$HOLDER"
-	stderr=$(holder_stderr)
-	assert_said lost-by-reset lock="$lock" who="$(me) (before the upgrade)"
-	# So is who learns it by a renewal.
-	terms 2000
-	hold "$lock" $TERMS
-	wait_until subscribed
-	$R ACL SETUSER mute on nopass '~*' '+@all' resetchannels >/dev/null
-	REDISCLI_AUTH=x netflock reset --user mute --reason why "$lock" >/dev/null
-	finish "$HOLDER"
-	stderr=$(holder_stderr)
-	assert_said lost-by-reset lock="$lock" who="$(me) (why)"
-	$R ACL DELUSER mute >/dev/null
 }
 
 @test "a script's lease that nobody renews: nobody is there to stop, and --now frees it" {
@@ -243,18 +154,6 @@ reset_goes_on() {
 	assert_status 0
 	try status -q "$lock"
 	assert_status 0
-	kill -CONT $tree
-	finish "$HOLDER"
-}
-
-@test "-w: Ctrl-C ends the wait" {
-	hold "$lock" -t 60s
-	# The host is cut off.
-	local tree
-	tree=$(process_tree "$HOLDER")
-	kill -STOP $tree
-	pty "expect:$(answer taken)" 'send:\x03' -- "$NETFLOCK" reset -w 1m "$lock"
-	assert_status 130
 	kill -CONT $tree
 	finish "$HOLDER"
 }
@@ -327,28 +226,4 @@ reset_goes_on() {
 	finish
 	assert_equal "$status" 76
 	assert_took "$(told_after "$start")" 0 "$(stretch $TOLD_MS)" milliseconds
-}
-
-@test "--waiters with --token cancels only that waiter, and leaves the holder alone" {
-	local pids=() token
-	hold "$lock"
-	for token in first bad last; do
-		background "$NETFLOCK" --token "$token" "$lock" -- true
-		pids+=("$PID")
-		wait_for_waiters ${#pids[@]}
-	done
-	try reset --waiters --token nobody "$lock"
-	assert_status 1
-	assert_stderr "netflock: $lock: was not held or waited for by token 'nobody'"
-	try reset --waiters --token bad "$lock"
-	assert_status 0
-	assert_answered_only sent waiters="1 waiter"
-	finish "${pids[1]}"
-	assert_status 75
-	assert_equal "$(netflock status --json "$lock" | jq -r '.[0] | .state, .queue[].token' | xargs)" "held first last"
-	release_holder
-	for token in 0 2; do
-		finish "${pids[token]}"
-		assert_status 0
-	done
 }

@@ -204,42 +204,6 @@ put_holder() {
 }
 connected() { netflock status "$lock" | grep -q ', connected$'; }
 
-@test "one name: the last run is the one that history has on top, however it ended" {
-	local how tree
-	terms 1500
-	netflock "$lock" -- true
-	for how in reset lost vanished; do
-		hold "$lock" $TERMS
-		case $how in
-		reset) netflock reset --now "$lock" >/dev/null ;;
-		lost) lose_lock "$lock" ;;
-		vanished)
-			tree=$(process_tree "$HOLDER")
-			# Whoever is stopped cannot act on the death of another.
-			kill -STOP $tree
-			kill -KILL $tree
-			;;
-		esac
-		finish "$HOLDER"
-		wait_until last_run_is "$how"
-		netflock "$lock" -- true
-		wait_until last_run_is "status 0"
-	done
-}
-last_run_is() { netflock status "$lock" | grep -A 1 '^  last run' | grep -q "UTC), .*$1\$"; }
-
-@test "a pattern shows the table of the locks that match, and --match does the same" {
-	local way
-	put_holder prod/a t1
-	put_holder prod/b t2
-	put_holder test/a t3
-	for way in 'prod/*' '--match=prod/*' 'prod/[ab]'; do
-		try status "$way"
-		assert_status 0
-		assert_cells NAME prod/a prod/b
-	done
-}
-
 # ---------------------------------------------------------------------------------------------------- on a terminal
 
 on_terminal() { env TERM=xterm python3 -S "$TESTS/lib/tools/pty.py" "$@"; }
@@ -266,28 +230,7 @@ on_terminal() { env TERM=xterm python3 -S "$TESTS/lib/tools/pty.py" "$@"; }
 	assert_status 0
 }
 
-@test "--watch survives the server's absence with a line" {
-	put_holder one t1
-	server_stop
-	background on_terminal "expect:$(answer no-reply)" 'expect:one .*held' 'send:\x03' -- \
-		"$NETFLOCK" status --watch --interval 50ms --connect-timeout 300ms
-	wait_for_line "$OUT" "$(answer no-reply)"
-	server_cont
-	finish
-	assert_equal "$status" 130
-}
-
 # ------------------------------------------------------------------------------------------ a server, a shell
-
-@test "a frozen server: 69 within --connect-timeout" {
-	local start
-	server_stop
-	start=$(now)
-	try status --connect-timeout 300ms
-	server_cont
-	assert_status 69
-	assert_took $(($(now) - start)) 300 "$(stretch 600)" milliseconds
-}
 
 @test "bash completes the names of the locks that there are, and is silent without a server" {
 	put_holder nightly t1

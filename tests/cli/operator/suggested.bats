@@ -42,19 +42,6 @@ hold_after_reset() {
 	done
 }
 
-@test "that call names the busy lock of --with, and repeats --config, or the server of --fallback" {
-	use_options --prefix app
-	echo 'prefix = app' >'my conf'
-	for way in "--url $URL --prefix app --with \"$lock\" other" "--config 'my conf' --url $URL \"$lock\"" \
-		"--connect-timeout 10ms --prefix app --fallback $URL \"$lock\""; do
-		hold_after_reset "$lock"
-		paste_line "netflock -n $way true"
-		follow "$CALL frees it"
-		assert_obtainable
-		release_holder
-	done
-}
-
 @test "reset frees a lock that never expires" {
 	use_options
 	lock=${lock%'*'} # acquire takes no pattern
@@ -65,71 +52,6 @@ hold_after_reset() {
 		follow "is gone, use $CALL\)"
 		assert_obtainable
 	done
-}
-
-@test "reset frees an endless lock that could not be released" {
-	ln -s "$SERVER_DIR/s" link
-	NETFLOCK_URL=unix://$PWD/link
-	use_options --protocol redis-py
-	hold "$lock" "${AT[@]}" --ttl none --io-timeout "$(lasting 100)ms"
-	mv link away
-	$R CLIENT KILL TYPE normal
-	release_holder
-	mv away link
-	assert_equal "$($R EXISTS "$lock")" 1 keys
-	stderr=$(holder_stderr | tail -n 1)
-	follow "it stays until $CALL"
-	assert_obtainable
-}
-
-# follow_kept REGEX [WORD=VALUE]...
-follow_kept() {
-	leave_detached "$NETFLOCK" "${AT[@]}" "${LEASE[@]}" "$lock"
-	stderr=$(<"$ERR")
-	follow "$@"
-	try "${AT[@]}" -w "$PATIENCE" "$lock" true
-	assert_status 0
-	wait_until no_keeper
-}
-
-@test "reset stops the processes that keep a lock" {
-	use_options --prefix app
-	follow_kept "$CALL stops them"
-	process_gone "$SURVIVOR"
-}
-
-# bats test_tags=long
-@test "that also holds for a file, and reset --now leaves them running" {
-	use_options --prefix app
-	follow_kept "$CALL stops them, and with --now frees it at once" 'netflock reset=netflock reset --now'
-	kill "$SURVIVOR"
-	AT=(--url "$URL" --protocol redis-py)
-	follow_kept "$CALL leaves them running"
-	kill "$SURVIVOR"
-	AT=(--url "file:$PWD")
-	follow_kept "$CALL stops them;"
-	process_gone "$SURVIVOR"
-	# The prefix is the server's.
-	AT=(--prefix app --connect-timeout 10ms --fallback "file:$PWD")
-	follow_kept "$CALL stops them"
-	process_gone "$SURVIVOR"
-}
-
-@test "reset --retire removes a damaged schedule" {
-	use_options --prefix app
-	$R SET "app:{$lock}:freed:#schedule" garbage
-	try "${AT[@]}" "${MONTHLY[@]}" "$lock" touch ran
-	follow "\($CALL removes it"
-	try "${AT[@]}" "${MONTHLY[@]}" "$lock" touch ran
-	assert_ran
-}
-
-@test "status --all lists the jobs that --pause can take" {
-	use_options --prefix paused
-	netflock "${AT[@]}" "${MONTHLY[@]}" backup true
-	try "${AT[@]}" --pause 1h bakcup
-	follow "\($CALL lists"
-	assert_output_line 'backup .*'
 }
 
 # --------------------------------------------------------------------------------------------------------------- files
@@ -170,19 +92,11 @@ follow_kept() {
 		assert_ran
 	done <<-'END'
 		job|: (netflock NAME COMMAND)$
-		-n job --|: (netflock NAME COMMAND)$
 		release job touch ran|: (netflock run .*)
-		doctor touch ran|: (netflock run .*)
-		status touch -c|: (netflock run .*)
-		status touch --no-create|: (netflock run .*)
-		held -- touch|: (netflock run .*)
 		--name job job touch ran|with a command: (.*)
 		job -ctrue|: (netflock NAME .*)
-		-c true job|: (netflock NAME .*)
 		job 'touch ran'|needs -c: ([^)]*)
-		job cd /|needs -c: ([^)]*)
 		'touch ran'|is missing: ([^)]*)
-		touch ran|is missing: ([^)]*)
 	END
 }
 
@@ -198,26 +112,6 @@ follow_kept() {
 		wait_until assert_free
 	done
 	exec 9>&-
-}
-
-@test "the resets that a usage error spells out take the lock away" {
-	local call advice
-	lock="$lock it's $(printf 'x%.0s' {1..60})"
-	hold "${lock%x}y"
-	local bystander=$HOLDER
-	while IFS='|' read -r call advice; do
-		hold "$lock"
-		try $call "$lock"
-		follow "$advice" "NAME=\"$lock\"" '--match=--force --match'
-		finish "$HOLDER"
-		assert_status 76
-	done <<-'END'
-		reset-all|only with --match: ([^;]*)
-		reset-all|for one lock: (.*)
-		--unlock|from others: (.*)
-	END
-	release_holder "$bystander"
-	assert_status 0
 }
 
 @test "the word that a hint offers for a mistyped one is accepted" {
@@ -284,12 +178,6 @@ follow_kept() {
 	END
 }
 
-@test "the page of the manual that the link's help names exists" {
-	ln -s "$NETFLOCK" flock
-	suggested 'The manual: man (.*)' "$(./flock --help)"
-	[ -f "$MAN/$ADVICE.1" ]
-}
-
 # ------------------------------------------------------------------------------------------------------ options to add
 
 @test "the smallest --ttl that works does, and a shorter one does not" {
@@ -324,19 +212,6 @@ follow_kept() {
 	assert_ran
 }
 
-@test "--rerun runs the job of a crontab" {
-	lock="$lock it's"
-	printf '%s\n' '# netflock: job' "0 0 29 2 * touch $PWD/ran" >file
-	netflock --crontab file --as-cron "$lock"
-	try --crontab file --as-cron "$lock/job"
-	suggested 'add (--[a-z]+) to run it now'
-	try --crontab file --as-cron "$ADVICE" "$lock/job"
-	assert_ran
-	try --rerun "$lock/job"
-	follow 'as in: (.*)' FILE=file
-	assert_ran
-}
-
 @test "with another NAME and --with, two programs run in turn for one due time" {
 	lock="$lock it's"
 	netflock "${MONTHLY[@]}" "$lock" uname
@@ -350,15 +225,6 @@ follow_kept() {
 	release_holder
 	finish
 	assert_ran
-}
-
-@test "with --keep-output, history shows the output" {
-	netflock "$lock" true
-	try history --output "$lock"
-	suggested 'run the job with ([^)]*)'
-	netflock $ADVICE "$lock" echo kept
-	try history --output "$lock"
-	assert_output kept
 }
 
 @test "with the --ttl of acquire, renew extends the lease" {

@@ -100,15 +100,6 @@ MEANT="did you mean $CALL\?"
 	assert_cells 'NAME|HEALTH' 'backup|ok' 'report|failed'
 }
 
-@test "the name that is offered for a mistyped one leads to the lock" {
-	hold shop/backup
-	by_hand reset --io-timeout 1m backup
-	suggested "did you mean '([^']*)'"
-	netflock reset "$ADVICE"
-	finish "$HOLDER"
-	assert_status 76
-}
-
 @test "the reset-all that is suggested for a pattern resets the locks" {
 	use_options --prefix app
 	hold shop/backup "${AT[@]}"

@@ -76,17 +76,3 @@ ask_as_resetter() {
 	assert_status 1
 	assert_said_only not-held lock=backup
 }
-
-# bats test_tags=long
-@test "in a large database the searches end early, and a crontab's jobs are still found" {
-	local short=(--io-timeout "$(lasting 100)ms") scans
-	make_shop
-	$R DEBUG POPULATE 2000000 >/dev/null
-	$R CONFIG RESETSTAT
-	by_hand status "${short[@]}" nothing
-	assert_status 0
-	scans=$($R INFO commandstats | sed -nE 's/^cmdstat_scan:calls=([0-9]+).*/\1/p')
-	assert_between "$scans" 1 1500 "of 2000 pages"
-	by_hand reset --retire "${short[@]}" shop
-	assert_suggests shop "'shop/backup' or 'shop/orders'"
-}

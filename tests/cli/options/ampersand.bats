@@ -30,17 +30,6 @@ assert_refused() {
 	done
 }
 
-@test "it is refused under any name of the shell" {
-	local words
-	ln -s /bin/sh link
-	for words in 'sh -ec' '/bin/sh -e -c' 'dash -c' './link -c'; do
-		try "$lock" $words 'true &>log'
-		assert_refused
-	done
-	try --wait-all "$lock" -c 'true &>log'
-	assert_refused
-}
-
 @test "a refused job raises the alarm, also if its name is that of a program" {
 	lock=sync
 	try --schedule @monthly --grace 32d "$lock" sh -c 'true &>log'

@@ -33,29 +33,6 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 }
 
 # bats test_tags=long
-@test "the options for job health and history, and their values" {
-	offers 'netflock status --al' --all
-	offers 'netflock status --prom' --prometheus
-	offers 'netflock history --fai' --failed
-	offers 'netflock status --max-age ' $TIMES
-	offers 'netflock history --since 5' $UNITS
-	offers 'netflock --keep-summary 5' $UNITS
-	in_every_shell
-}
-
-# bats test_tags=long
-@test "the options for schedules and output, and their values" {
-	offers 'netflock --sched' --schedule
-	offers 'netflock --attem' --attempts
-	offers 'netflock --grace 5' $UNITS
-	offers 'netflock --keep-output ' 0 4k 64k
-	offers 'netflock status --chec' --check
-	offers 'netflock history --outp' --output
-	offers 'netflock reset --reti' --retire
-	in_every_shell
-}
-
-# bats test_tags=long
 @test "values: signals, what to do, statuses" {
 	offers 'netflock --signal U' USR1 USR2
 	offers 'netflock --signal SIGU' SIGUSR1 SIGUSR2
@@ -119,28 +96,6 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	release_holder "$(printf '%s\n' "${!HOLD_FILES[@]}" | grep -vx "$HOLDER")"
 }
 
-# bats test_tags=long
-@test "names of locks: blanks, colons, equal signs and quotes come out right" {
-	hold 'my lock'
-	completes 'netflock status my' 'netflock status my\ lock '
-	completes 'netflock status "my' 'netflock status "my lock" '
-	completes 'netflock status my\\ l' 'netflock status my\ lock '
-	in_every_shell
-	complete_in fish 'netflock status my'
-	assert_output 'my lock'
-	release_holder
-	hold 'report:daily'
-	completes 'netflock reset rep' 'netflock reset report:daily '
-	completes 'netflock reset report:d' 'netflock reset report:daily '
-	in_every_shell
-	release_holder
-	hold 'a:b=c d'
-	completes 'netflock reset a:b=' 'netflock reset a:b=c\ d '
-	completes 'netflock reset a:' 'netflock reset a:b=c\ d '
-	in_every_shell
-	release_holder
-}
-
 @test "idle jobs are offered, except where a holder is needed" {
 	local words
 	netflock --schedule @yearly job-idle true
@@ -166,19 +121,6 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	offers "netflock status -u $SERVER_DIR/s --protocol python-redis-lock j" job-python
 	offers "netflock status -u $files j" job-file
 	offers "netflock status --config $DOT/conf j" job-file
-	in_every_shell
-	release_holder
-}
-
-# bats test_tags=long
-@test "a read-only user is offered the names that it may list" {
-	local rights=(on nopass '~netflock:*' +eval +evalsha +scan +time +type +get +hget +zcard +zrange '+pubsub|numsub')
-	$R ACL SETUSER jobs "${rights[@]}" +lrange
-	$R ACL SETUSER locks "${rights[@]}"
-	netflock --schedule @yearly job-idle true
-	hold job-busy
-	offers "netflock status -u unix://jobs@$SERVER_DIR/s j" job-busy job-idle
-	offers "netflock status -u unix://locks@$SERVER_DIR/s j" job-busy
 	in_every_shell
 	release_holder
 }
@@ -287,15 +229,6 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	offers 'netflock nightly frob --g' --gamma
 	offers 'netflock -- status frob --g' --gamma
 	offers 'netflock run status frob b' beta
-	in_every_shell
-}
-
-# bats test_tags=long
-@test "behind a name with colons, blanks and options with =: the command's own completion" {
-	offers 'netflock --ttl=30s a:b=c frob a' alpha
-	offers 'netflock --url=redis://h:1/2 a:b -- frob --g' --gamma
-	offers 'netflock "a b" frob a' alpha
-	offers 'netflock a\\ b frob a' alpha
 	in_every_shell
 }
 

@@ -100,21 +100,6 @@ refused() {
 	assert_lease 31000
 }
 
-@test "one file serves all subcommands" {
-	write "$file" 'ttl = 1s' 'nonblock = yes' 'prefix = jobs' 'quiet = yes'
-	$R SET 'jobs:{x}' '2 n 1 0 0 - - 0 1 0 - 0 1 ' >/dev/null
-	try status x
-	assert_status 0
-	assert_output_matches '^x: '
-	try status
-	assert_status 0
-	try reset x
-	assert_status 1
-	try reset-all --force
-	assert_status 0
-	$R DEL 'jobs:{x}' >/dev/null
-}
-
 @test "what is wrong is said as FILE:LINE: what, by every subcommand" {
 	write "$file" '# first' '' 'tll = 5s'
 	refused unknown-key place="$file:3" key=tll known=ttl

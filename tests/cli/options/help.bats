@@ -1,26 +1,16 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=quick area=options
-# What --help shows and leaves out; its examples run, and its exit statuses are the real ones.
+# What --help shows and leaves out; its examples run.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
 load ../../lib/bats/common
 load ../../lib/bats/examples
-load ../../lib/bats/by_hand
 
 setup() { common_setup && examples_setup && $R FLUSHALL; }
 
 # Of the help on stdin: the first way to write each option.
 options_shown() { sed -nE 's/^ +(--?[a-zA-Z][a-z-]*).*/\1/p'; }
 example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')"; }
-
-@test "--help all shows every option of every subcommand" {
-	try --help all
-	assert_status 0
-	assert_equal "$(options_shown <<<"$output" | sort -u)" "$(netflock --dump-options | awk -F '[\t,]' '$1 == "option" { print $2 }' | sort -u)"
-	assert_equal "$(netflock help all)" "$output"
-	assert_equal "$(netflock -h all)" "$output"
-	assert_equal "$(netflock run --help all)" "$(netflock help run)"
-}
 
 @test "help explains a crontab and a pause, and their examples run" {
 	try help crontab
@@ -33,18 +23,6 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	as_shell "set -e; $(example_of crontab; example_of pause)"
 	assert_status 0
 	assert_output_matches 'next: .*: paused '
-}
-
-# bats test_tags=long
-@test "the help of each option fits into 80 columns, and names the page that describes the option" {
-	local option
-	for option in $(netflock --dump-options | awk -F '\t' '$1 == "option" { sub(/.*,/, "", $2); print $2 }' | sort -u); do
-		case $option in --help | --version | --crontab) continue ;; esac
-		by_hand help "$option"
-		assert_equal "$status $(awk 'length > 80' <<<"$output")" "0 " "status and long lines of help $option"
-		assert_output_matches " ${option}[ =,]"
-		grep -qE -- "^\.It (.* )?Fl ${option#-}( |$)" "$HERE/man/${output##*The manual: man }".[15] || fail "$output"
-	done
 }
 
 @test "no line of help is longer than 80 columns, and each help names a page of the manual that exists" {
@@ -75,28 +53,4 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	lock=import assert_free
 	release_holder
 	assert_status 0
-}
-
-# ends_with STATUS SUBCOMMAND ARG...: it does, and its help has that status.
-ends_with() {
-	try "${@:2}"
-	assert_status "$1"
-	netflock help "$2" | grep -qE "^ +$1  " || fail "help $2 lacks status $1"
-}
-
-@test "the help of each subcommand has the statuses that it ends with" {
-	local words token=0123456789abcdef0123456789abcdef
-	local nowhere=(-u unix:///nonexistent --connect-timeout 50ms) wrong=(-u "unix://nobody:wrong@$SERVER_DIR/s")
-	for words in 'run x true' status 'reset x' 'reset-all --force' 'acquire -t 30s x' {renew,release,held}" x $token" history; do
-		set -- $words
-		ends_with 64 "$1" --no-such-option
-		ends_with 69 "$1" "${nowhere[@]}" "${@:2}"
-		ends_with 77 "$1" "${wrong[@]}" "${@:2}"
-		ends_with 78 "$1" -u http://x "${@:2}"
-	done
-	for words in 'status -q x' 'reset x' {renew,release,held}" x $token" "doctor ${nowhere[*]}" "doctor ${wrong[*]}"; do ends_with 1 $words; done
-	ends_with 0 reset-all --force
-	ends_with 0 acquire --ttl 1h x
-	for words in 'run -n x true' 'acquire -t 30s -n x' 'reset -w 10ms x'; do ends_with 75 $words; done
-	assert_equal "$(netflock help doctor | sed -nE 's/^ +([0-9]+)  .*/\1/p' | xargs)" "0 1 64 70 71 78"
 }

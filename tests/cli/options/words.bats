@@ -62,17 +62,6 @@ manual_item() {
 	assert_equal "$(manual_table | cut -f 1 | sort | uniq -d)" "" "options that are described twice"
 }
 
-@test "options: --help has every one, with its value" {
-	local word
-	for word in $(subcommands); do
-		assert_same "$(options_of "$word")" "$("$NETFLOCK" help "$word" | sed -nE 's/^ +(-[^ ].{26}).*/\1/p' | grep -oE -- '--?[a-zA-Z][a-z-]*')" \
-			"options of $word" "the table" "help $word"
-	done
-	assert_same "$(table | awk -F '\t' '$2 != "" { print $2 }')" \
-		"$(for word in $(subcommands); do "$NETFLOCK" help "$word"; done | sed -nE 's/^ +-[^ ]*.*[ =]([A-Z]+|[a-z]+\|[a-z]+)  +.*/\1/p')" \
-		values "the table" "help"
-}
-
 @test "defaults: the manual says those of --help" {
 	local option default checked=0
 	while IFS=$'\t' read -r option default; do

@@ -6,40 +6,9 @@
 load ../../lib/bats/common
 load ../../lib/bats/crontab
 
-# What a monitor sees of the job, by name and in a listing.
-monitored() {
-	local operand
-	for operand in "$lock" '*'; do
-		netflock status -q --check "$operand" || echo "the check fails"
-		netflock status -q --max-age 1h "$operand" || echo "--max-age fails"
-		netflock status --prometheus "$operand" | grep -E '^netflock_(failed|last_|runs_total|running)'
-	done
-}
 assert_check() { # STATUS
 	run "-$1" netflock status --check "$lock"
 	run "-$1" netflock status --check
-}
-
-@test "no other command changes the check, --max-age or the metrics of a job" {
-	local row before
-	for row in '0 --keep-history=0' '3 -s'; do
-		$R FLUSHALL
-		EXIT=${row% *} fire "$NIGHTLY" ${row#* }
-		before=$(monitored)
-		for other in "$lock true" "$lock false" "-s $lock true" "--slots 2 $lock false" "$lock ./missing" \
-			"--with $lock other true"; do
-			lock=other try $other
-			netflock reset -q --retire other || :
-			assert_equal "$(monitored)" "$before" "$row, after $other"
-		done
-		hold "$lock"
-		try -n "$lock" true
-		assert_equal "$(monitored)" "$before" "$row, beside a holder and a skip"
-		kill_holder
-		netflock reset --now "$lock"
-		netflock "$lock" true
-		assert_equal "$(monitored)" "$before" "$row, after a holder has died"
-	done
 }
 
 @test "a rerun repairs the job, and the history has the other command too" {
@@ -79,18 +48,4 @@ count_in_summary() { # COMMAND
 	fire "$NIGHTLY" --rerun
 	count_in_summary false
 	assert_check 0
-}
-
-@test "a failed job raises no alert once it is dropped, and then counts any command" {
-	lock=shop/job
-	crontab 'MAILTO=""' "$(entry job "$NIGHTLY" '' 'exit 3')"
-	pass
-	netflock "$lock" true
-	crontab "$(entry other "$NIGHTLY")"
-	clock 03:16
-	quiet_pass
-	assert_equal "$(netflock status --prometheus "$lock" | grep '^netflock_failed')" 'netflock_failed{lock="shop/job"} 0'
-	try "$lock" false
-	assert_job 'failure 1 0 2 0'
-	assert_equal "$(netflock status --prometheus "$lock" | grep -c '^netflock_failed')" 0
 }

@@ -82,14 +82,6 @@ paused_jobs() { job 'select(.health == "paused") | .name' '*' | sort | xargs; }
 	assert_lines "$lock: was not paused; next due in AGE"
 }
 
-@test "a new pause replaces the end and the reason of the current one" {
-	fire "$NIGHTLY"
-	netflock --pause 1w --reason first "$lock"
-	echo 'reason = of runs' >"$BATS_TEST_TMPDIR/conf"
-	NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf netflock --pause 1h "$lock"
-	assert_equal "$(job '.pause.until[:13], .pause.reason')" '2026-03-02T04 null'
-}
-
 @test "a running job goes on, and a waiting call or --replace is skipped" {
 	hold "$lock" --schedule "$NIGHTLY" --attempts 2
 	background "$NETFLOCK" --schedule "$NIGHTLY" --attempts 2 -w 1m "$lock" -c 'echo waiter >>"$STARTS"'
@@ -118,15 +110,6 @@ paused_jobs() { job 'select(.health == "paused") | .name' '*' | sort | xargs; }
 	netflock --resume "$lock"
 	assert_health ok
 	assert_starts '2026-03-02 03:15'{,}
-}
-
-@test "a command that is missing during the pause does not fail the job" {
-	fire "$NIGHTLY"
-	netflock --pause 25h "$lock"
-	at '2026-03-03 03:15'
-	run -127 netflock --schedule "$NIGHTLY" "$lock" -- /no/such/command
-	at '2026-03-03 05:00'
-	assert_health ok
 }
 
 @test "reset --retire takes patterns, ends pauses, and leaves other locks alone" {

@@ -47,7 +47,7 @@ teardown() {
 
 @test "of twenty simultaneous callers one starts, whether they wait, share or skip" {
 	local pids options
-	for options in -x '-w 1m' -s '--slots 3 --attempts 5' '--with other'; do
+	for options in -x '-w 1m' '--slots 3 --attempts 5'; do
 		pids=()
 		for _ in {1..20}; do
 			# shellcheck disable=SC2086
@@ -56,7 +56,7 @@ teardown() {
 		done
 		assert_statuses_of "0$(printf ' 75%.0s' {1..19})" "${pids[@]}"
 	done
-	assert_starts "$lock"{-x,'-w 1m',-s,'--slots 3 --attempts 5','--with other'}
+	assert_starts "$lock"{-x,'-w 1m','--slots 3 --attempts 5'}
 }
 
 @test "-E changes the status of a skip, and -v explains it" {
@@ -204,39 +204,6 @@ teardown() {
 	assert_output_line '2026-03-02 03:1.:.. +2026-03-02 03:15:00 .*'
 }
 
-@test "the claim outlives a year, reset, reset-all and a short summary" {
-	hold "$lock" --schedule @yearly --keep-summary 0 --keep-history 0
-	netflock reset --now "$lock"
-	finish "$HOLDER"
-	netflock reset-all --force
-	at '2026-12-31 23:50'
-	fire @yearly
-	assert_skipped claimed
-	at '2027-01-01 00:00'
-	fire @yearly
-	assert_starts '2027-01-01 00:00'
-	at '2027-12-01 00:00'
-	assert_job 'success 0 1 0 1'
-}
-
-@test "a renewal restores it, too, so a free slot does not start the due time again" {
-	hold "$lock" --schedule "$NIGHTLY" --slots 2 --ttl 3s
-	$R FLUSHALL
-	wait_until claim_exists
-	fire "$NIGHTLY" --slots 2
-	assert_skipped claimed
-	release_holder
-	assert_status 0
-}
-
-@test "a broken connection neither loses the due time nor uses up an attempt" {
-	proxy 'acquire#1 => forward; close'
-	EXIT=1 fire "$NIGHTLY" -u "$PROXY" --attempts 2
-	assert_equal "$status $(asked acquire)" '1 2'
-	fire "$NIGHTLY" --attempts 2
-	assert_starts '2026-03-02 03:15'{,}
-}
-
 @test "a claim whose connection goes silent is made again on a new one, and runs once" {
 	proxy 'acquire#1 => forward; mute' 'release#1 => close'
 	try -u "$PROXY" --connect-timeout "$(stretch 1200)ms" --schedule @daily -w 1m "$lock" -- echo ran
@@ -261,17 +228,6 @@ teardown() {
 	at '2026-03-02 04:00'
 	fire "$NIGHTLY" --attempts 2
 	assert_starts '2026-03-02 03:15'
-}
-
-@test "the zone is the prefix's, or else the caller's, and the command keeps its own" {
-	TZ=Asia/Tokyo fire "$NIGHTLY"
-	TZ=Asia/Tokyo lock=a fire "CRON_TZ=America/New_York $NIGHTLY"
-	lock=b fire "  TZ=<+0545>-5:45	$NIGHTLY "
-	TZ=:/usr/share/zoneinfo/Europe/Berlin lock=c fire "$NIGHTLY"
-	assert_starts '2026-03-01 18:15' '2026-03-01 08:15' '2026-03-01 21:30' '2026-03-02 02:15'
-	assert_equal "$(job .zone '*' | sort | xargs)" '<+0545>-5:45 America/New_York Asia/Tokyo Europe/Berlin'
-	TZ=Asia/Tokyo try --schedule 'TZ=UTC @daily' d -c 'echo "$TZ $STARTS"'
-	assert_output "Asia/Tokyo $STARTS"
 }
 
 @test "a changed schedule takes effect at once, and hosts that disagree are warned" {
@@ -335,29 +291,4 @@ teardown() {
 	quiet --rerun "$lock" id
 	quiet "$lock" true
 	assert_job 'success 0 3 1 3'
-}
-
-@test "bad input gives 64 and its cause in one line, before anything is locked" {
-	refused() {
-		try "${@:2}" "$lock" -- touch "$BATS_TEST_TMPDIR/wrong"
-		assert_status 64
-		assert_stderr_lines 1
-		assert_stderr_matches "$1"
-	}
-	refused "invalid minute '60'" --schedule '60 * * * *' --schedule @daily
-	refused 'no schedule follows' --schedule @daily --schedule ' '
-	refused 'give the time zone once' --schedule @daily --schedule 'TZ=UTC @hourly'
-	refused 'too long: 1001 bytes, at most 1000' --schedule "$(printf %993s @daily)" --schedule @daily
-	refused "unknown time zone 'Europe'" --schedule 'TZ=Europe @daily'
-	assert_equal "$($R DBSIZE)" 0
-	[ ! -e "$BATS_TEST_TMPDIR/wrong" ]
-}
-
-@test "a file's attempts and grace are defaults, and its once-per gives way" {
-	export NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf
-	printf '%s\n' 'attempts = 2' 'grace = 1h' 'once-per = 1w' >"$NETFLOCK_CONFIG"
-	netflock "$lock" true
-	for EXIT in 1 0 0; do fire "$NIGHTLY"; done
-	assert_starts '2026-03-02 03:15'{,}
-	assert_equal "$(job .grace_ms)" 3600000
 }

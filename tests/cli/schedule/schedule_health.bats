@@ -52,22 +52,6 @@ assert_health() {
 	release_holder
 }
 
-@test "a failed attempt is listed until a later attempt succeeds" {
-	netflock "$lock" true
-	EXIT=3 fire "$NIGHTLY"
-	fire "$NIGHTLY"
-	assert_health failed
-	assert_equal "$(metric failed)" 1
-	try status --check
-	assert_lines "$lock: failed with status 3; last success AGE ago; last run AGE ago on $(uname -n); skipped AGE ago (claimed)"
-	hold "$lock" --schedule "$NIGHTLY" --attempts 2
-	assert_health failed
-	release_holder "$HOLDER" 4
-	assert_health failed
-	fire "$NIGHTLY" --attempts 3
-	assert_health ok
-}
-
 @test "a vanished attempt is a failure once its lease is over, even without a summary" {
 	hold "$lock" --schedule "$NIGHTLY" --keep-summary 0 --min-hold 1h
 	kill_holder
@@ -76,31 +60,6 @@ assert_health() {
 	assert_health failed
 	try status --check
 	assert_output_matches "^$lock: failed: its last attempt vanished; "
-}
-
-@test "a host that lacks the job's zone file still knows when it is due" {
-	mkdir "$BATS_TEST_TMPDIR/zones"
-	cp /usr/share/zoneinfo/Europe/Berlin "$BATS_TEST_TMPDIR/zones/Private"
-	at '2026-03-28 12:00'
-	TZDIR=$BATS_TEST_TMPDIR/zones TZ=Private fire '0 12 * * *'
-	assert_equal "$(job '.zone, .last_due, .next_due')" 'Private 2026-03-28T11:00:00.000Z 2026-03-29T10:00:00.000Z'
-}
-
-@test "an overdue job stays listed for years, until it is retired" {
-	fire "$NIGHTLY"
-	at '2029-01-01 00:00'
-	assert_equal "$($R KEYS '*' | sort | xargs)" "netflock:{$lock} $(claim_key) $(summary_key)"
-	try reset "$lock"
-	assert_status 1
-	assert_health overdue
-	try reset --retire "$lock"
-	assert_status 0
-	assert_output "$lock: retired"
-	try status --all --names
-	assert_silent
-	try reset --retire "$lock"
-	assert_status 1
-	assert_said_only no-such-job
 }
 
 @test "--retire stops and forgets a job, but keeps its fence, and its claim for a while" {

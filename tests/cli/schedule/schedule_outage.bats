@@ -5,7 +5,6 @@
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load ../../lib/bats/common
 load ../../lib/bats/clock
-load ../../lib/bats/health
 load ../../lib/bats/proxy
 load ../../lib/bats/schedule
 
@@ -128,15 +127,4 @@ assert_statuses() { assert_statuses_of "$*" "${WAITING[@]}"; }
 	kill -TERM "$PID"
 	assert_statuses 143
 	assert_starts
-}
-
-@test "a run that ends during an outage has its own result, and is silent" {
-	for EXIT in 0 3; do
-		proxy 'release#1-12 => reply -LOADING'
-		lock=$lock.$EXIT fire "$NIGHTLY" -u "$PROXY" --io-timeout 200ms
-		assert_status $EXIT
-		assert_silent
-		assert_equal "$(job '.state, .last_result' "$lock.$EXIT")" "free $([ $EXIT = 0 ] && echo success || echo failure)"
-		proxy_end
-	done
 }

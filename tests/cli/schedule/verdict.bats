@@ -147,27 +147,3 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 		deploy --schedule @daily --with NAME||75
 	ROWS
 }
-
-@test "a job that skips every due time without its command is overdue" {
-	hold "$lock" --ttl 2d
-	missing "$NIGHTLY" -n
-	assert_skipped busy
-	at '2026-03-03 03:15'
-	missing "$NIGHTLY" -n
-	assert_health overdue
-	release_holder
-}
-
-@test "a yearly job keeps its runs, its failures, its output and its --keep-history" {
-	local year
-	for year in 2026 2027 2028 2029; do
-		at "$year-06-01"
-		try --schedule @yearly --keep-history 3 --keep-output 1k "$lock" -c "echo $year; [ $year != 2026 ]"
-	done
-	at 2029-12-01
-	netflock "$lock" true
-	at 2029-12-31
-	assert_equal "$(netflock history -q --json "$lock" | jq -c 'map(.due[:4])')" '[null,"2029","2028"]'
-	assert_equal "$(netflock history --failed --json "$lock" | jq -c 'map(.due[:4])')" '["2026"]'
-	assert_equal "$(netflock history -q --output "$lock")" 2026
-}

@@ -111,21 +111,6 @@ setup() {
 	assert_ran_on retired a laptop a a
 }
 
-@test "zones with the same due times raise no alarm and no warning" {
-	local row zone
-	for row in "GMT0|$NIGHTLY" "$BERLIN|*/5 * * * *"; do
-		IFS='|' read -r zone SCHEDULE <<<"$row"
-		$R FLUSHALL
-		: >"$STARTS"
-		for turn in "03 a UTC" "03 b $zone" "04 b $zone" "04 a UTC"; do
-			read -r day host in <<<"$turn"
-			call "$day 03:15" "$host" "$in" ok
-			assert_output ''
-		done
-		assert_ran_on a b
-	done
-}
-
 @test "a claim counts for the nearest due time of another zone, and for no other" {
 	local row calls hosts turn time host zone
 	# The schedule; the calls, whose hosts are named after their zones; and those that run

@@ -46,4 +46,3 @@ assert_statuses_of() {
 	assert_equal "$(printf '%s\n' "${all[@]}" | sort -n | xargs)" "$1"
 }
 claim_key() { echo "netflock:{${1:-$lock}}:freed:#schedule"; }
-claim_exists() { [ "$($R EXISTS "$(claim_key "$lock")")" = 1 ]; }

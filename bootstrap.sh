@@ -17,7 +17,7 @@ server='redis-tools'
 quick="$server bats jq gojq libcmocka-dev python3 python3-redis python3-portalocker mandoc mount procps strace tzdata zsh"
 lint='git libcmocka-dev clang-22 clang-format-22 clang-tidy-22 cppcheck shellcheck lua-check flake8 mypy'
 suite="$quick $lint openssl spin iproute2 nftables fish bash-completion musl-tools dpkg-dev sudo"
-suite="$suite python3-croniter libfaketime bmake lua5.4"
+suite="$suite python3-croniter libfaketime lua5.4"
 # gcc-multilib builds for 32 bits, and tcc speeds up the model checks.  Other architectures may lack them.
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib tcc"; fi
 # For systemd-analyze. The package does not change the init system, but apt would remove elogind for it.
@@ -56,7 +56,7 @@ if ! have dpkg-query || ! have apt-get; then
 	    apk add      build-base pkgconf hiredis-dev argtable2-dev openssl-dev openssl redis bats jq cmocka-dev python3 py3-redis py3-portalocker spin mandoc strace iproute2 nftables zsh fish bash-completion
 	    brew install make pkg-config hiredis argtable openssl@3 redis bats-core jq cmocka python3 spin mandoc zsh fish bash-completion
 	                 (Homebrew on Linux) and, for the tests, what pip calls redis and portalocker
-	The full test suite also needs git, Node.js 26, promtool, sudo, croniter, libfaketime, bmake, ansible-core, Debian's cron and nginx, and the linters that CONTRIBUTING.md lists.
+	The full test suite also needs git, Node.js 26, promtool, sudo, croniter, libfaketime, ansible-core, Debian's cron and nginx, and the linters that CONTRIBUTING.md lists.
 	EOF
 	exit 1
 fi

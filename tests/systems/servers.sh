@@ -84,10 +84,10 @@ fetch() {
 jobs() {
 	case $1 in
 	redis-6.0.*)
-		echo unit/redis/test_session protocols/ faults/chaos faults/hostile faults/sweep
+		echo protocols/ faults/chaos faults/hostile faults/sweep
 		grep -rLE --include='*.bats' "server_tcp|channels|'&" --exclude-dir=contract tests/{cli,faults} | sed 's,^tests/,,; s/.bats$//'
 		;;
-	*) echo unit/redis/test_session protocols/ faults/ cli/ ;;
+	*) echo protocols/ faults/ cli/ ;;
 	esac
 }
 

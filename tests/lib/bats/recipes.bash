@@ -72,15 +72,3 @@ completes() { let_go "$@" && ends "$@"; }
 # start_container HOST COMMAND: the command is process 1.
 start_container() { start "$1" "exec unshare --pid --fork --mount-proc $2"; }
 stop_container() { kill "-${2:-TERM}" "$(process_tree "${HOSTS[$1]}" | sed -n 2p)"; }
-
-# The only host dies. It is cut off first: a process that outlives another for a moment would release the lock.
-power_off() {
-	local tree
-	mapfile -t tree < <(process_tree "${HOSTS[$1]}")
-	mv "$SERVER_DIR/s" "$SERVER_DIR/away"
-	printf 'CLIENT KILL TYPE %s\n' normal pubsub | redis-cli -s "$SERVER_DIR/away"
-	kill -KILL "${tree[@]}" || : # a command dies with its parent
-	wait_until processes_gone "${tree[@]}"
-	mv "$SERVER_DIR/away" "$SERVER_DIR/s"
-	ends "$1" 137
-}

@@ -75,7 +75,7 @@ def read_tap(text, skips_allowed):
         if failing is not None:
             v.failures.append("\n".join(failing))
 
-    # A unit test prints its skip on the line before its result (unit/needs.h).
+    # A unit test prints its skip on the line before its result (cmocka/needs.h).
     for line in re.sub(r"^(# skip .*)\n(ok .*)", r"\2 \1", text, flags=re.MULTILINE).splitlines():
         plan = re.match(r"1\.\.(\d+)", line)
         result = re.match(r"(not )?ok\b(.*)", line)

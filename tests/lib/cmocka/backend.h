@@ -10,9 +10,9 @@
  *	backend_reset();
  *	backend.locks[0] = LOCK("a", HELD());
  *	backend.events[0] = (struct backend_event){ "reset a", .fails = 69 };
- *	... call the code, with backend_native in lock_backends[] or its spec
- * ... assert_string_equal(backend_requests(), "inspect a\nreset a id=i1
- * token=t1 signed\n");
+ *	... call the code, with backend_native in lock_backends[] ...
+ *	assert_string_equal(backend_requests(),
+ *	    "inspect a\nreset a id=i1 token=t1 signed\n");
  *
  * The log has a line for each request, also for those of a forked child:
  *
@@ -32,7 +32,7 @@
 #include "lock/roster.h"
 #include "lock/roster_jobs.h"
 
-#define BACKEND_LOCKS 6
+#define BACKEND_LOCKS 32
 
 /* The history of a lock. */
 struct backend_history {
@@ -45,6 +45,8 @@ struct backend_history {
 
 /* clang-format off */
 #define RUNS(...) .runs = (const struct snapshot_run[8]){ __VA_ARGS__ }
+/* A list of a roster. */
+#define NAMES(count, ...) { (char **)(const char *[]){ __VA_ARGS__ }, count }
 /* clang-format on */
 
 /* What happens when a request arrives whose line in the log begins like ON. */
@@ -62,7 +64,8 @@ struct backend_event {
 /* A test fills this after backend_reset().  A zeroed element ends a list. */
 static struct backend {
 	const struct snapshot *locks[BACKEND_LOCKS];
-	int copies; /* a walk finds the first lock so often, numbered */
+	int copies;	 /* a walk finds the first lock so often, numbered */
+	size_t unlisted; /* a walk misses so many of the first locks */
 	const struct roster *crontabs[2];
 	struct backend_history histories[3];
 	const char *skipped[3]; /* keys with data that a walk finds */
@@ -73,13 +76,18 @@ static struct backend {
 	/* Hooks, which may be null.  This one is called for a connection. */
 	void (*on_open)(const struct session_settings *settings);
 	/* Called after the events of each request, which it may let fail. */
-	enum result (*on_request)(struct operator* a, struct failure *f);
+	enum result (*on_request)(
+	    struct operator* a, const char *line, struct failure *f);
 	/* Answers in place of "crontabs". */
 	void (*fill_roster)(const struct roster_request *q, struct roster *r);
 	/* Answers for one job of a batch.  A pass needs it. */
 	void (*fill_job)(const struct roster_jobs *all, struct roster_job *job);
 
-	int requests, matches[3];
+	/* A test may read these: */
+	struct operator client;	   /* at the latest request */
+	int requests, connections; /* the latter are open */
+
+	int matches[3];
 	int64_t cancelled; /* waiters */
 } backend;
 
@@ -98,6 +106,7 @@ static inline void backend_log(const char *line);
 static const struct lock_backend backend_native = { .name = "native",
 	.can = ~(unsigned)LOCK_HAS_ANY_TOKEN,
 	.operator= &(const struct lock_operator){ .open = backend_open,
+	    .close = backend_close,
 	    .inspect = backend_inspect,
 	    .history = backend_history,
 	    .reset = backend_remove,
@@ -110,6 +119,7 @@ static const struct lock_backend backend_native = { .name = "native",
 /* It knows neither jobs nor crontabs. */
 static const struct lock_backend backend_library = { .name = "library",
 	.operator= &(const struct lock_operator){ .open = backend_open,
+	    .close = backend_close,
 	    .inspect = backend_inspect,
 	    .reset = backend_remove,
 	    .list = backend_list } };

@@ -33,7 +33,7 @@ struct call {
 	const char *input;	      /* is typed ahead, without an echo */
 
 	/* These are copied to the backend. */
-	const struct snapshot *locks[BACKEND_LOCKS];
+	const struct snapshot *locks[6];
 	int copies;
 	const struct roster *crontabs[2];
 	struct backend_history histories[3];

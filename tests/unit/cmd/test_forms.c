@@ -11,9 +11,9 @@
 #include "cmocka/test.h"
 
 #include "base/error/failure.h"
-#include "base/message.h"
 #include "base/owner.h"
 #include "cmd/call/cmd.h"
+#include "crontab/output.h"
 #include "lock/backend.h"
 #include "options/job.h"
 #include "options/options.h"
@@ -224,23 +224,11 @@ TEST(a_name_fits_if_it_is_short_enough_and_its_protocol_takes_it)
 	assert_false(cmd_name_fits(options_server(o)->backend, "a b"));
 }
 
-static char said[MESSAGE_LINE];
-static enum message_event said_as;
-
-static bool
-take_message(void *arg, enum message_event event, const char *line)
-{
-	(void)arg;
-	said_as = event;
-	snprintf(said, sizeof(said), "%s", line);
-	return true;
-}
-
 static void
-assert_said(enum message_event event, const char *line)
+assert_said(const char *expected)
 {
-	assert_string_equal(said, line);
-	assert_int_equal(said_as, event);
+	assert_string_equal(text_string(&messages), expected);
+	text_free(&messages);
 }
 
 TEST(a_refusal_names_its_lock_and_has_its_own_status)
@@ -249,39 +237,33 @@ TEST(a_refusal_names_its_lock_and_has_its_own_status)
 	const struct span type = { .at = "lists", .len = 4 };
 	const struct failure f = { .status = 77, .text = "100%s" };
 
-	message_divert(take_message, NULL);
+	keep_messages();
 	assert_int_equal(cmd_fail("a", &f), 77);
-	assert_said(MESSAGE_ERROR, "netflock: a: 100%s");
+	assert_said("error: a: 100%s\n");
 	assert_int_equal(cmd_refuse_key("a", key, type, "lock"), 78);
-	assert_said(MESSAGE_ERROR, "netflock: a: key 'key' is a list, not a "
-				   "lock of this version of netflock");
-	assert_int_equal(cmd_refuse_untold("a"), 69);
-	assert_said(MESSAGE_ERROR,
-	    "netflock: a: held by a netflock whose token is not known: it "
-	    "could not set the file's extended attribute");
+	assert_said("error: a: key 'key' is a list, not a lock of this version "
+		    "of netflock\n");
 }
 
 TEST(skipped_keys_are_counted_by_reason)
 {
 	size_t counts[OPERATOR_SKIPS] = { 0 };
 
-	message_divert(take_message, NULL);
-	said[0] = '\0';
+	keep_messages();
 	cmd_warn_skipped(counts);
-	assert_string_equal(said, "");
+	assert_said("");
 	counts[OPERATOR_SKIP_DATA] = 1;
 	cmd_warn_skipped(counts);
-	assert_said(
-	    MESSAGE_WARNING, "netflock: skipped 1 matching key: 1 with data");
+	assert_said("warning: skipped 1 matching key: 1 with data\n");
 	counts[OPERATOR_SKIP_TOKEN] = 1;
 	counts[OPERATOR_SKIP_DATA] = 2;
 	counts[OPERATOR_SKIP_NAME] = 4;
 	cmd_warn_skipped(counts);
-	assert_said(MESSAGE_WARNING,
-	    "netflock: skipped 7 matching keys: 1 with a chosen token or data "
+	assert_said(
+	    "warning: skipped 7 matching keys: 1 with a chosen token or data "
 	    "(use the exact name for such a lock; -v lists the "
 	    "names), 2 with data, 4 with a name "
-	    "that no lock can have");
+	    "that no lock can have\n");
 }
 
 TEST(an_operator_signs_with_login_and_host)

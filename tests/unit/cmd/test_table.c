@@ -2,14 +2,10 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "cmd/print/table.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "cmocka/test.h"
 
 #include "base/text/text.h"
 #include "base/text/utf8.h"
@@ -54,62 +50,46 @@ check(struct table t, size_t width, bool colour, const char *want)
 	text_free(&out);
 }
 
-static void
-columns_are_as_wide_as_what_is_in_them(void **state)
+static struct table
+wide(void)
 {
-	(void)state;
-	check(made("a", "ops@db3:1", "12", "sleep 1"), 80, false,
-	    "NAME  WHO         N  COMMAND\n"
-	    "a     ops@db3:1  12  sleep 1\n");
+	return made("abcdefghij", "operator@host:4711", "1", "pg_dump production");
 }
 
-static void
-what_is_too_long_is_cut_and_the_pid_stays(void **state)
+TEST(what_is_too_long_is_cut_and_the_pid_stays)
 {
-	(void)state;
-	check(made("abcdefghij", "operator@host:4711", "1", "pg_dump production"),
-	    43, false,
+	check(wide(), 43, false,
 	    "NAME       WHO                N COMMAND\n"
 	    "abcdefghij operator@host:4711 1 pg_dump pr" ELLIPSIS "\n");
-	check(made("abcdefghij", "operator@host:4711", "1", "pg_dump production"),
-	    20, false,
+	check(wide(), 20, false,
 	    "NAME     WHO       N\n"
 	    "abcdefg" ELLIPSIS " oper" ELLIPSIS "4711 1\n");
 }
 
-static void
-what_matters_least_is_left_out(void **state)
+TEST(what_matters_least_is_left_out)
 {
-	(void)state;
-	check(made("abcdefghij", "operator@host:4711", "1", "pg_dump production"),
-	    35, false,
+	check(wide(), 35, false,
 	    "NAME       WHO                N\n"
 	    "abcdefghij operator@host:4711 1\n");
-	check(made("abcdefghij", "operator@host:4711", "1", "pg_dump production"),
-	    16, false,
+	check(wide(), 16, false,
 	    "NAME   WHO     N\n"
 	    "abcde" ELLIPSIS " ope" ELLIPSIS "711 1\n");
-	check(made("abcdefghij", "operator@host:4711", "1", "pg_dump production"),
-	    14, false,
+	check(wide(), 14, false,
 	    "NAME   WHO\n"
 	    "abcde" ELLIPSIS " ope" ELLIPSIS "711\n");
 }
 
-static void
-wide_characters_are_counted(void **state)
+TEST(wide_characters_are_counted)
 {
-	(void)state;
 	check(made("\xe6\x97\xa5\xe6\x9c\xac", "u\xcc\x88", "1", "c"), 80, false,
 	    "NAME  WHO  N  COMMAND\n"
 	    "\xe6\x97\xa5\xe6\x9c\xac  u\xcc\x88    1  c\n");
 }
 
-static void
-no_line_is_longer_than_asked_for(void **state)
+TEST(no_line_is_longer_than_asked_for)
 {
 	const char *name = "\xe6\x97\xa5\xe6\x9c\xac\xe6\x97\xa5\xe6\x9c\xac";
 
-	(void)state;
 	for (size_t width = 14; width < 90; width++) {
 		struct table t = made(name, "operator@host.example.com:4711",
 		    "12345", "/usr/bin/pg_dump --all --verbose");
@@ -125,8 +105,7 @@ no_line_is_longer_than_asked_for(void **state)
 	}
 }
 
-static void
-optional_parts_are_dropped_before_a_name_is_cut(void **state)
+TEST(optional_parts_are_dropped_before_a_name_is_cut)
 {
 	static const struct {
 		size_t width;
@@ -138,8 +117,7 @@ optional_parts_are_dropped_before_a_name_is_cut(void **state)
 		{ 22, "abcdefgh" ELLIPSIS " ops@db3 +1 1\n" },
 	};
 
-	(void)state;
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct table t = {
 			.columns = columns, .count = 3, .width = cases[i].width
 		};
@@ -157,14 +135,12 @@ optional_parts_are_dropped_before_a_name_is_cut(void **state)
 	}
 }
 
-static void
-colour_takes_no_room(void **state)
+TEST(columns_are_as_wide_as_their_text_without_its_colours)
 {
-	(void)state;
-	check(made("a", "b", "1", "c"), 80, true,
-	    "\x1b[1mNAME\x1b[0m  \x1b[1mWHO\x1b[0m  \x1b[1mN\x1b[0m  "
+	check(made("a", "b", "12", "c"), 80, true,
+	    "\x1b[1mNAME\x1b[0m  \x1b[1mWHO\x1b[0m   \x1b[1mN\x1b[0m  "
 	    "\x1b[1mCOMMAND\x1b[0m\n"
-	    "a     \x1b[32mb\x1b[0m    1  c\n");
+	    "a     \x1b[32mb\x1b[0m    12  c\n");
 }
 
 static void
@@ -178,15 +154,13 @@ add_row(struct table *t, const char *a, const char *b, const char *c)
 	text_put(&row[2].text, c);
 }
 
-static void
-rows_are_sorted_and_only_the_first_are_written(void **state)
+TEST(rows_are_sorted_and_only_the_first_are_written)
 {
 	static const struct table_column one[] = { { .title = "N" } };
 	struct table t = { .columns = one, .count = 1, .width = 80 };
 	struct text out = { 0 };
 	char name[16];
 
-	(void)state;
 	for (int n = 199; n >= 100; n--) {
 		snprintf(name, sizeof(name), "%d", n);
 		add_row(&t, name, "not shown", "");
@@ -201,15 +175,13 @@ rows_are_sorted_and_only_the_first_are_written(void **state)
 	check(t, 80, false, "a\nb\n");
 }
 
-static void
-a_sparse_column_is_shown_if_any_row_has_a_value(void **state)
+TEST(a_sparse_column_is_shown_if_any_row_has_a_value)
 {
 	static const struct table_column sparse[] = { { .title = "A" },
 		{ .title = "B", .sparse = true },
 		{ .title = "C", .sparse = true } };
 	struct table t = { .columns = sparse, .count = 3, .header = true };
 
-	(void)state;
 	add_row(&t, "-", "-", "x");
 	add_row(&t, "-", "", "-");
 	check(t, 80, false, "A  C\n-  x\n-  -\n");
@@ -228,13 +200,11 @@ tens(const struct table_column *three, bool on_terminal)
 	return t;
 }
 
-static void
-the_gaps_narrow_before_anything_is_cut(void **state)
+TEST(the_gaps_narrow_before_anything_is_cut)
 {
 	static const struct table_column fixed[] = { { .title = "" },
 		{ .title = "" }, { .title = "" } };
 
-	(void)state;
 	check(tens(fixed, false), 34, false,
 	    "0123456789  klmnopqrst  KLMNOPQRST\n");
 	check(tens(fixed, false), 33, false,
@@ -243,14 +213,12 @@ the_gaps_narrow_before_anything_is_cut(void **state)
 	    tens(fixed, false), 9, false, "0123456789 klmnopqrst KLMNOPQRST\n");
 }
 
-static void
-of_equal_columns_the_last_is_left_out_first(void **state)
+TEST(of_equal_columns_the_last_is_left_out_first)
 {
 	static const struct table_column equal[] = { { .title = "",
 							 .yields = 1 },
 		{ .title = "" }, { .title = "", .yields = 1 } };
 
-	(void)state;
 	check(tens(equal, false), 32, false,
 	    "0123456789 klmnopqrst KLMNOPQRST\n");
 	check(tens(equal, false), 31, false, "0123456789 klmnopqrst\n");
@@ -258,42 +226,36 @@ of_equal_columns_the_last_is_left_out_first(void **state)
 	check(tens(equal, false), 20, false, "klmnopqrst\n");
 }
 
-static void
-a_terminal_can_have_its_own_order_of_yielding(void **state)
+TEST(a_terminal_can_have_its_own_order_of_yielding)
 {
 	static const struct table_column order[] = {
 		{ .title = "", .yields = 1, .terminal_yields = 3 },
 		{ .title = "" }, { .title = "", .yields = 2 }
 	};
 
-	(void)state;
 	check(tens(order, false), 31, false, "0123456789 klmnopqrst\n");
 	check(tens(order, true), 31, false, "klmnopqrst KLMNOPQRST\n");
 	check(tens(order, true), 20, false, "klmnopqrst\n");
 }
 
-static void
-a_column_can_drop_its_optional_parts_before_its_turn(void **state)
+TEST(a_column_can_drop_its_optional_parts_before_its_turn)
 {
 	static const struct table_column early[] = { { .title = "" },
 		{ .title = "", .yields = 1, .trims = 3 },
 		{ .title = "", .yields = 2 } };
 
-	(void)state;
 	check(tens(early, false), 29, false, "0123456789 klmnopq KLMNOPQRST\n");
 	check(tens(early, false), 28, false, "0123456789 klmnopq\n");
 	check(tens(early, false), 17, false, "0123456789\n");
 }
 
-static void
-a_cap_applies_on_a_terminal_whose_line_is_too_long(void **state)
+TEST(a_cap_applies_on_a_terminal_whose_line_is_too_long)
 {
 	static const struct table_column capped[] = { { .title = "" },
 		{ .title = "", .cap = 5 }, { .title = "", .yields = 1 } };
 	static const struct table_column within[] = { { .title = "" },
 		{ .title = "", .cap = 10 }, { .title = "", .yields = 1 } };
 
-	(void)state;
 	check(tens(capped, true), 32, false,
 	    "0123456789 klmnopqrst KLMNOPQRST\n");
 	check(tens(capped, true), 31, false, "0123456789 klmnopq KLMNOPQRST\n");
@@ -306,14 +268,12 @@ a_cap_applies_on_a_terminal_whose_line_is_too_long(void **state)
 	check(tens(within, true), 31, false, "0123456789 klmnopqrst\n");
 }
 
-static void
-a_part_that_a_cap_has_dropped_is_not_dropped_again(void **state)
+TEST(a_part_that_a_cap_has_dropped_is_not_dropped_again)
 {
 	static const struct table_column both[] = { { .title = "" },
 		{ .title = "", .cap = 8, .trims = 1 }, { .title = "" } };
 	struct table t = tens(both, true);
 
-	(void)state;
 	t.rows[0][1].optional[0].at = 2;
 	check(t, 27, false, "0123456789 klpqrst KLMNOPQRST\n");
 }
@@ -340,13 +300,11 @@ is_kept(struct table_column second, size_t width, bool on_terminal)
 	return kept;
 }
 
-static void
-some_columns_stay_from_a_certain_width_on(void **state)
+TEST(some_columns_stay_from_a_certain_width_on)
 {
 	const struct table_column essential = { .essential = true };
 	const struct table_column from_60 = { .stays_from = 60 };
 
-	(void)state;
 	assert_true(is_kept(essential, 80, true));
 	assert_false(is_kept(essential, 79, true));
 	assert_false(is_kept(essential, 80, false));
@@ -356,8 +314,7 @@ some_columns_stay_from_a_certain_width_on(void **state)
 	    is_kept((struct table_column){ .stays = false }, 80, true));
 }
 
-static void
-the_widest_column_shrinks_first_and_its_title_with_it(void **state)
+TEST(the_widest_column_shrinks_first_and_its_title_with_it)
 {
 	static const struct table_column two[] = {
 		{ .title = "A", .least = 2, .yields = 1 },
@@ -365,19 +322,16 @@ the_widest_column_shrinks_first_and_its_title_with_it(void **state)
 	};
 	struct table t = { .columns = two, .count = 2, .header = true };
 
-	(void)state;
 	add_row(&t, "12345", "x", "");
 	check(t, 12, false, "A     LONGT" ELLIPSIS "\n12345 x\n");
 }
 
-static void
-optional_parts_may_be_in_any_order_but_not_beyond_the_text(void **state)
+TEST(optional_parts_may_be_in_any_order_but_not_beyond_the_text)
 {
 	static const struct table_column trimmed[] = { { .title = "" },
 		{ .title = "", .trims = 1 }, { .title = "" } };
 	struct table t = tens(trimmed, false);
 
-	(void)state;
 	t.rows[0][1].optional[1] = (struct table_part){ .at = 4, .len = 2 };
 	check(t, 27, false, "0123456789 klmnq KLMNOPQRST\n");
 	t = tens(trimmed, false);
@@ -385,36 +339,4 @@ optional_parts_may_be_in_any_order_but_not_beyond_the_text(void **state)
 	check(t, 27, false, "0123456789 klmnopqrst KLMNOPQRST\n");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(columns_are_as_wide_as_what_is_in_them),
-		cmocka_unit_test(what_is_too_long_is_cut_and_the_pid_stays),
-		cmocka_unit_test(what_matters_least_is_left_out),
-		cmocka_unit_test(wide_characters_are_counted),
-		cmocka_unit_test(no_line_is_longer_than_asked_for),
-		cmocka_unit_test(optional_parts_are_dropped_before_a_name_is_cut),
-		cmocka_unit_test(colour_takes_no_room),
-		cmocka_unit_test(
-		    rows_are_sorted_and_only_the_first_are_written),
-		cmocka_unit_test(
-		    a_sparse_column_is_shown_if_any_row_has_a_value),
-		cmocka_unit_test(the_gaps_narrow_before_anything_is_cut),
-		cmocka_unit_test(of_equal_columns_the_last_is_left_out_first),
-		cmocka_unit_test(a_terminal_can_have_its_own_order_of_yielding),
-		cmocka_unit_test(
-		    a_column_can_drop_its_optional_parts_before_its_turn),
-		cmocka_unit_test(
-		    a_cap_applies_on_a_terminal_whose_line_is_too_long),
-		cmocka_unit_test(
-		    a_part_that_a_cap_has_dropped_is_not_dropped_again),
-		cmocka_unit_test(some_columns_stay_from_a_certain_width_on),
-		cmocka_unit_test(
-		    the_widest_column_shrinks_first_and_its_title_with_it),
-		cmocka_unit_test(
-		    optional_parts_may_be_in_any_order_but_not_beyond_the_text),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -32,6 +32,7 @@ static struct trace {
 static struct mail_source source = {
 	.call = &call, .name = "shop/a", .command = "work"
 };
+static struct spool spool;
 static bool mail_fails;
 static int pass[2] = { -1,
 	-1 }; /* the link of a collector, and its other end */
@@ -100,6 +101,9 @@ syslog_is_journal(int fd, const char *stream)
 static void
 begin(const char *extra, const char *mailto)
 {
+	static const _Atomic int64_t never = DEADLINE_NEVER;
+
+	spool = (struct spool){ .source = &source, .until = &never };
 	*trace = (struct trace){ 0 };
 	simulation_reset(0);
 	mail_fails = source.only_failure = false;
@@ -408,52 +412,40 @@ TEST(output_is_passed_on_when_it_is_complete_or_has_waited_enough)
 /* ------------------------------------------------------------------ */
 /* The spool. */
 
-static struct spool
-new_spool(void)
-{
-	static const _Atomic int64_t never = DEADLINE_NEVER;
-
-	return (struct spool){ .source = &source, .until = &never };
-}
-
 /* Add COUNT lines of 1,000 bytes. */
 static void
-flood(struct spool *s, size_t count)
+flood(size_t count)
 {
 	static char line[1000];
 
 	memset(line, 'x', sizeof(line) - 1);
 	line[sizeof(line) - 1] = '\n';
 	while (count-- > 0)
-		spool_add(s, line, sizeof(line));
+		spool_add(&spool, line, sizeof(line));
 }
 
 TEST(a_full_mail_is_sent_at_once_and_ends_with_a_line)
 {
-	struct spool s = new_spool();
-
 	begin(NULL, NULL);
-	flood(&s, BODY_MAX / 1000);
+	flood(BODY_MAX / 1000);
 	note("full", span_of(""));
-	spool_add(&s, "a", 1);
-	flood(&s, BODY_MAX / 1000 - 1);
-	spool_add(&s, "b", 1);
-	flood(&s, 1);
-	spool_finish(&s);
+	spool_add(&spool, "a", 1);
+	flood(BODY_MAX / 1000 - 1);
+	spool_add(&spool, "b", 1);
+	flood(1);
+	spool_finish(&spool);
 	end("a flood",
 	    "full() mail(8000000 bytes) mail(7999001 bytes) mail(1001 bytes)");
 }
 
 TEST(a_fourth_mail_goes_to_the_log)
 {
-	struct spool s = new_spool();
-
 	begin(NULL, NULL);
-	s.reserved = 2;
+	spool.reserved = 2;
 	for (const char *text = "abcd"; *text != '\0'; text++) {
-		spool_add(&s, text, 1);
-		spool_finish(&s);
-		note(s.reserved != 2 ? "unreserved" : NULL, span_of(""));
+		spool_add(&spool, text, 1);
+		spool_finish(&spool);
+		note(spool.reserved != 2 ? "unreserved" : NULL, span_of(""));
 	}
 	end("four mails",
 	    "mail(a) mail(b) mail(c) log(" CANNOT_MAIL
@@ -462,32 +454,28 @@ TEST(a_fourth_mail_goes_to_the_log)
 
 TEST(after_the_first_mail_a_message_follows_the_output)
 {
-	struct spool s = new_spool();
-
 	begin(NULL, NULL);
 	for (int i = 0; i < 2; i++) {
-		spool_add_message(&s, "late");
-		spool_add(&s, "a", 1);
-		spool_flush_mail(&s);
+		spool_add_message(&spool, "late");
+		spool_add(&spool, "a", 1);
+		spool_flush_mail(&spool);
 	}
 	mail_fails = true;
-	spool_add_message(&s, "failed");
-	spool_flush_mail(&s);
+	spool_add_message(&spool, "failed");
+	spool_flush_mail(&spool);
 	end("messages", "mail(late|a) mail(a|late|) log(" CANNOT_MAIL
 			"follows here: no queue|shop/a: failed|)");
 }
 
 TEST(without_a_sendmail_a_pass_logs_messages_among_the_output)
 {
-	struct spool s = new_spool();
-
 	begin(NULL, NULL);
-	s.routed = s.route.logs = true;
-	spool_add(&s, "a", 1);
-	spool_add_message(&s, "one");
-	spool_add_message(&s, "two");
-	note(spool_has_mail(&s) ? "waiting" : "done", span_of(""));
-	spool_finish(&s);
+	spool.routed = spool.route.logs = true;
+	spool_add(&spool, "a", 1);
+	spool_add_message(&spool, "one");
+	spool_add_message(&spool, "two");
+	note(spool_has_mail(&spool) ? "waiting" : "done", span_of(""));
+	spool_finish(&spool);
 	end("the log", "log(shop/a: a|shop/a: one|shop/a: two|) done()");
 }
 
@@ -699,24 +687,23 @@ TEST(a_shutdown_waits_for_mails_within_the_limit_of_docker)
 
 TEST(many_messages_do_not_wait_for_the_end_of_the_output)
 {
-	struct spool s = new_spool();
 	size_t waiting[2];
 
 	begin(NULL, NULL);
-	s.sent = 1;
+	spool.sent = 1;
 	for (int i = 0; i < 65536 / 8; i++)
-		spool_add_message(&s, "message");
-	waiting[0] = s.messages.len;
-	spool_add_message(&s, "");
-	waiting[1] = s.messages.len;
-	spool_finish(&s);
+		spool_add_message(&spool, "message");
+	waiting[0] = spool.messages.len;
+	spool_add_message(&spool, "");
+	waiting[1] = spool.messages.len;
+	spool_finish(&spool);
 	end("the messages", "mail(65537 bytes)");
 	assert_true(waiting[0] == 65536 && waiting[1] == 0);
 }
 
 /* Log TEXT, and note the size of each write to stdout. */
 static void
-note_writes(struct spool *s, const struct text *text)
+note_writes(const struct text *text)
 {
 	char packet[2 * PIPE_BUF];
 	int ends[2];
@@ -726,7 +713,7 @@ note_writes(struct spool *s, const struct text *text)
 		abort();
 	dup2(ends[1], STDOUT_FILENO);
 	close(ends[1]);
-	spool_add(s, text->data, text->len);
+	spool_add(&spool, text->data, text->len);
 	dup2(log_pipe[1], STDOUT_FILENO);
 	while ((n = recv(ends[0], packet, sizeof(packet), 0)) > 0)
 		note("write", (struct span){ packet, (size_t)n });
@@ -735,32 +722,30 @@ note_writes(struct spool *s, const struct text *text)
 
 TEST(a_write_to_the_log_has_whole_lines_and_is_atomic)
 {
-	struct spool s = new_spool();
 	struct text lines = { 0 };
 
 	begin("--loop", "");
 	/* With "shop/a: ", a line has 64 bytes. */
 	for (int i = 0; i < 2 * PIPE_BUF / 64 + 4; i++)
 		text_format(&lines, "%55d\n", i);
-	note_writes(&s, &lines);
-	spool_finish(&s);
+	note_writes(&lines);
+	spool_finish(&spool);
 	text_free(&lines);
 	end("the log", "write(4096 bytes) write(4096 bytes) write(256 bytes)");
 }
 
 TEST(a_line_that_fills_its_buffer_does_not_wait_for_its_end)
 {
-	struct spool s = new_spool();
 	struct text line = { 0 };
 	size_t waiting[2];
 
 	begin("--loop", "");
 	text_pad(&line, MESSAGE_LINE - 1);
-	spool_add(&s, line.data, line.len);
-	waiting[0] = s.log.len;
-	spool_add(&s, "x", 1);
-	waiting[1] = s.log.len;
-	spool_finish(&s);
+	spool_add(&spool, line.data, line.len);
+	waiting[0] = spool.log.len;
+	spool_add(&spool, "x", 1);
+	waiting[1] = spool.log.len;
+	spool_finish(&spool);
 	(void)read_available(log_pipe[0]);
 	text_free(&line);
 	end("the log", NULL);
@@ -788,26 +773,22 @@ TEST(held_output_loses_its_middle_only_if_the_mails_cannot_carry_it)
 	};
 
 	for (size_t i = 0; i < COUNT(rows); i++) {
-		struct spool s = new_spool();
-
 		begin(NULL, NULL);
-		s.reserved = rows[i].mails_left;
-		s.sent = 3 - s.reserved;
-		flood(&s, rows[i].lines);
-		spool_finish(&s);
+		spool.reserved = rows[i].mails_left;
+		spool.sent = 3 - spool.reserved;
+		flood(rows[i].lines);
+		spool_finish(&spool);
 		end("a flood", rows[i].trace);
 	}
 }
 
 TEST(a_message_after_the_last_mail_is_logged)
 {
-	struct spool s = new_spool();
-
 	begin(NULL, NULL);
-	s.sent = 3;
-	spool_finish(&s);
-	spool_add_message(&s, "failed");
-	spool_finish(&s);
+	spool.sent = 3;
+	spool_finish(&spool);
+	spool_add_message(&spool, "failed");
+	spool_finish(&spool);
 	end("a message",
 	    "log(" CANNOT_MAIL "follows here: this run has sent its "
 	    "three mails|shop/a: failed|)");
@@ -815,11 +796,9 @@ TEST(a_message_after_the_last_mail_is_logged)
 
 TEST(output_that_has_a_bad_recipient_is_logged)
 {
-	struct spool s = new_spool();
-
 	begin(NULL, "|prog");
-	spool_add(&s, "a", 1);
-	spool_finish(&s);
+	spool_add(&spool, "a", 1);
+	spool_finish(&spool);
 	end("the log", "log(" CANNOT_MAIL "follows here: '|prog' in MAILTO is "
 		       "not an address|shop/a: a|)");
 }

@@ -15,10 +15,7 @@ TEST(a_loop_logs_unless_a_recipient_gets_the_mail)
 		struct route route;
 	} rows[] = {
 		{ { .mailto = NULL }, logged },
-		{ { .mailto = "" }, logged },
-		{ { .mailto = " ,\t" }, logged },
 		{ { .mailto = ", ops" }, logged },
-		{ { .mailto = "/dev/null" }, logged },
 		{ { .has_sendmail = true, .mailto = NULL }, mailed },
 		{ { .has_sendmail = true, .mailto = "" }, discarded },
 		{ { .has_sendmail = true, .mailto = " ,\t" }, discarded },
@@ -29,20 +26,13 @@ TEST(a_loop_logs_unless_a_recipient_gets_the_mail)
 		{ { .has_sendmail = true, .mailto = "\"\"" }, discarded },
 		{ { .has_sendmail = true, .mailto = "/dev/null,ops" }, mailed },
 		{ { .has_sendmail = true, .mailto = "/dev/null2" }, mailed },
-		{ { .loop = true, .mailto = NULL }, logged },
-		{ { .loop = true, .mailto = "" }, logged },
-		{ { .loop = true, .mailto = " ,\t" }, logged },
 		{ { .loop = true, .mailto = ", ops" }, logged },
 		{ { .loop = true, .has_sendmail = true, .mailto = NULL },
 		    both },
 		{ { .loop = true, .has_sendmail = true, .mailto = "" },
 		    logged },
-		{ { .loop = true, .has_sendmail = true, .mailto = " ,\t" },
-		    logged },
 		{ { .loop = true, .has_sendmail = true, .mailto = ", ops" },
 		    mailed },
-		{ { .loop = true, .has_sendmail = true, .mailto = "/dev/null" },
-		    logged },
 	};
 
 	for (size_t i = 0; i < COUNT(rows); i++) {

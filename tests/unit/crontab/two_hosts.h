@@ -43,10 +43,8 @@ static struct server {
 	enum roster_state states[ROSTER_RUNNING + 1];
 	enum event events[8], later; /* by the number of the request */
 	/* Its own: */
-	enum event event;   /* of the latest request */
-	int64_t connect_ms; /* its timeout */
-	int interrupt_fd;
-	char hashes[64]; /* the latest findings or guesses */
+	enum event event; /* of the latest request */
+	char hashes[64];  /* the latest findings or guesses */
 	int64_t revisions, logged_ms, arrived_ms;
 } server;
 
@@ -62,7 +60,7 @@ note_connection(const struct session_settings *settings)
 
 /* Log the time if it has changed, and let the next event happen. */
 static inline enum result
-take_event(struct operator* a, struct failure *f)
+take_event(struct operator*, const char *, struct failure *f)
 {
 	size_t index = (size_t)backend.requests - 1;
 	enum event event =
@@ -72,8 +70,6 @@ take_event(struct operator* a, struct failure *f)
 	if (event == ANSWER)
 		event = server.later;
 	server.event = event;
-	server.connect_ms = a->connect_ns / DEADLINE_MS;
-	server.interrupt_fd = a->interrupt_fd;
 	snprintf(time, sizeof(time), "@%" PRId64, elapsed_ms());
 	if (elapsed_ms() != server.logged_ms)
 		backend_log(time);

@@ -124,6 +124,7 @@ backend_remove(
 	return result;
 }
 
+/* It succeeds if the lock has any holder. */
 static inline enum result
 backend_extend(
     struct operator* a, struct operator_extension *e, struct failure *f)
@@ -187,7 +188,7 @@ backend_list(struct operator* a, struct operator_walk *walk, struct failure *f)
 	bool goes_on = result == RESULT_OK;
 
 	walk->done = true;
-	for (size_t i = 0; goes_on && walk->found && c->locks[i]; i++)
+	for (size_t i = c->unlisted; goes_on && walk->found && c->locks[i]; i++)
 		goes_on = backend_report(
 		    a, walk, c->locks[i], i == 0 ? c->copies : 0);
 	for (size_t i = 0; goes_on && walk->runs && c->histories[i].name; i++) {

@@ -107,6 +107,7 @@ backend_receive(struct operator* a, struct failure *f, const char *format, ...)
 	vsnprintf(line, sizeof(line), format, arguments);
 	va_end(arguments);
 	backend_log(line);
+	backend.client = *a;
 	for (int i = 0; i < 3; i++) {
 		const struct backend_event *e = &backend.events[i];
 
@@ -119,7 +120,7 @@ backend_receive(struct operator* a, struct failure *f, const char *format, ...)
 			result = backend_act(a, e, f);
 	}
 	if (result == RESULT_OK && backend.on_request != nullptr)
-		result = backend.on_request(a, f);
+		result = backend.on_request(a, line, f);
 	return result;
 }
 
@@ -128,6 +129,13 @@ backend_open(struct operator*, const struct session_settings *settings)
 {
 	if (backend.on_open != nullptr)
 		backend.on_open(settings);
+	backend.connections++;
+}
+
+static inline void
+backend_close(struct operator*)
+{
+	backend.connections--;
 }
 
 #endif

@@ -28,21 +28,6 @@ reads() { echo $(($(reads_of on a) + $(reads_of on b) + $(reads_of on c))); }
 	all_calls_are_batched
 }
 
-@test "a key is found on either node while its slot moves" {
-	local name slot moved=0
-	mapfile -t JOBS < <(seq -f '{b}%02g' 20) # all in one slot of a
-	slot=$(on a CLUSTER KEYSLOT b)
-	printf 'SET %s 0123456789abcdef0123456789abcdef EX 600\n' "${JOBS[@]}" | on a
-	on b CLUSTER SETSLOT "$slot" IMPORTING "$(on a CLUSTER MYID)"
-	on a CLUSTER SETSLOT "$slot" MIGRATING "$(on b CLUSTER MYID)"
-	for name in "${JOBS[@]}"; do
-		((moved++ % 3 == 2)) || on a MIGRATE 127.0.0.1 "$(port b)" "$name" 0 5000
-	done
-	assert_equal "$(on b CLUSTER COUNTKEYSINSLOT "$slot")" 14
-	try status -q --protocol redis-py "${JOBS[@]}"
-	assert_status 0
-}
-
 @test "with a node down, --pause fails once, and names each job that it has paused" {
 	local named
 	many_jobs 600

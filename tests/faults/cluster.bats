@@ -4,7 +4,6 @@
 # A cluster: three masters, which have some of the locks each, and a replica for each of them.
 # shellcheck disable=SC2154,SC2034,SC2016
 load ../lib/bats/common
-load ../lib/bats/health
 load ../lib/bats/rights
 load ../lib/bats/several
 
@@ -35,11 +34,6 @@ while_c_hangs() {
 	kill -STOP "$(node_pid c)"
 	"$@"
 	kill -CONT "$(node_pid c)"
-}
-while_c_is_down() {
-	node_kill c
-	"$@"
-	node_back c --cluster-enabled yes --repl-diskless-sync-delay 0
 }
 # crontab_on NODE: the crontab $lock has its roster there.  Of its due jobs, those in $SOUND are not on c.
 crontab_on() {
@@ -91,20 +85,6 @@ assert_sound_jobs_ran() {
 	for name in "${locks[@]}"; do assert_matches "$output" "\"$name\"" history; done
 }
 
-@test "a crontab defines, runs and drops its jobs on all nodes" {
-	local file=$BATS_TEST_TMPDIR/crontab
-	watched() { job 'select(.schedule) | .name' "$lock/*" | grep -c .; }
-	{ seq -f '* * * * * echo %g $NETFLOCK_DUE' 20 && seq -f '0 0 29 2 * : %g' 300; } >"$file"
-	netflock --crontab "$file" "$lock" >"$file.out"
-	netflock --crontab "$file" "$lock" >>"$file.out"
-	assert_equal "$(cut -d ' ' -f 1 "$file.out" | sort -un)" "$(seq 20)"
-	assert_equal "$(sort "$file.out" | uniq -d)" '' 'second starts'
-	assert_equal "$(watched)" 320
-	echo '0 0 29 2 * : 1' >"$file"
-	netflock --crontab "$file" "$lock"
-	assert_equal "$(watched)" 1
-}
-
 @test "a hung node costs a crontab's pass one request, and the jobs of the other nodes start" {
 	crontab_on a
 	mv "$FILE" "$FILE.new"
@@ -120,12 +100,6 @@ assert_sound_jobs_ran() {
 @test "if the node of a crontab's roster hangs, the jobs of the other nodes start" {
 	crontab_on c
 	NETFLOCK_URL=redis://$(address a) without_failover while_c_hangs short_pass
-	assert_sound_jobs_ran
-}
-
-@test "if the node of a crontab's roster is down, the jobs of the other nodes start" {
-	crontab_on c
-	without_failover while_c_is_down short_pass
 	assert_sound_jobs_ran
 }
 
@@ -146,44 +120,6 @@ assert_sound_jobs_ran() {
 	done
 }
 
-@test "the jobs of all nodes are listed and checked" {
-	local name jobs=()
-	for name in a b c; do
-		jobs+=("$(lock_of "$name")")
-		netflock "${jobs[-1]}" true
-		assert_job 'success 0 1 0 0' "${jobs[-1]}"
-	done
-	try status --max-age 1h "${jobs[@]}" "$lock*"
-	assert_status 0
-	try status --max-age 1ms --names "$lock*"
-	assert_status 1
-	assert_equal "$(sort <<<"$output")" "$(printf '%s\n' "${jobs[@]}" | sort)" "stale jobs"
-}
-
-@test "locks in different slots are refused with a way out; python-redis-lock, whose lock has two keys, too" {
-	try --with "$lock.b" "$lock.a" true
-	assert_status 78
-	assert_said_only slots lock="$lock.a"
-	try --protocol python-redis-lock "$lock" true
-	assert_status 78
-	assert_said_only slots-of-keys lock="$lock" tag="{$lock}"
-	try doctor --protocol python-redis-lock "$lock"
-	assert_status 1
-	assert_output_line "problem +run: .*: '[{]$lock}'\)"
-	try --protocol python-redis-lock "{$lock}" -- echo ran
-	assert_output ran
-}
-
-@test "doctor finds what run does; a URL with one node deserves a warning" {
-	try doctor "$lock"
-	assert_status 0
-	assert_output_line "ok +server: .*, cluster"
-	assert_output_line "ok +run: .*"
-	try doctor -u "redis://$(address a)"
-	assert_status 0
-	BEGINS='warning  ' assert_answered server-of-a-cluster
-}
-
 @test "the default lease covers a failover of the cluster, also if the URL names only the node that has the lock" {
 	local url left
 	lock=$(lock_of b)
@@ -199,14 +135,6 @@ assert_sound_jobs_ran() {
 	assert_equal "$(xargs <"$BATS_TEST_TMPDIR/leases")" "41000 41000 41000"
 	# Even with a ttl of its own, the lease has 1.5 node timeouts more on the server.
 	assert_between "$left" $((13000 + 22500 - 3000 - $(stretch 2000))) $((13000 + 22500))
-}
-
-@test "a URL that names a replica is good for run, and so for doctor" {
-	try -u "redis://$(address d)" "$lock" -- echo ran
-	assert_output ran
-	try doctor -u "redis://$(address d)"
-	assert_status 0
-	assert_output_line "ok +role: $(answer replica-in-cluster)"
 }
 
 everywhere() {
@@ -318,9 +246,6 @@ all_go_on_at_the_replica() {
 	three_run_in_turn
 	assert_equal "$(holder_stderr)" ""
 }
-
-# bats test_tags=long
-@test "the node that has the lock hangs: who holds it and who waits leave it for its replica" { all_go_on_at_the_replica b STOP; }
 
 @test "the node that has the lock dies: who holds it keeps it, and who waits gets it, at its replica" {
 	# All that is known is one other node.

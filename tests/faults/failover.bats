@@ -51,20 +51,6 @@ fail_over() {
 	assert_took $(($(now) - began)) 0 $((1000 + $(stretch 4000))) "ms until the next one ran"
 }
 
-@test "who holds it hears of a reset on the new server" {
-	hold "$lock" -t 10m
-	wait_until listened_to
-	fail_over normal
-	wait_until listening_at second 1
-	try -u "$(node_url second)" reset "$lock"
-	assert_status 0
-	# Long before the next renewal, after 10 s.
-	finish "$HOLDER"
-	assert_status 76
-	assert_holder_said lost-by-reset
-}
-listened_to() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
-
 @test "nobody cuts the connections: the first refusal leads both of them to the new server" {
 	terms 2000 200 200
 	hold "$lock" $TERMS

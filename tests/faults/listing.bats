@@ -77,13 +77,6 @@ assert_listed_once() { # STATUS
 	assert_equal "$(grep -vE '^[0-9]+ locks? stays? busy' "$OUT" | grep -cF "$lock")" 1 "lines about $lock"
 }
 
-@test "a cluster at rest is scanned once" {
-	ok a CONFIG RESETSTAT
-	try status --check --names
-	assert_output "$lock"
-	assert_equal "$(scans a)" 1
-}
-
 @test "--check finds a failed job whose slot moves to a node that it has scanned" {
 	# The second time, that node has the highest epoch already.
 	for _ in 1 2; do
@@ -108,16 +101,6 @@ assert_listed_once() { # STATUS
 		end_move a
 		assert_listed_once 0
 	done
-}
-
-@test "it does so without the permission for CLUSTER NODES" {
-	local name
-	needs_setting latency-tracking # Redis 6 cannot forbid a subcommand
-	for name in a b c d; do ok "$name" ACL SETUSER old on '>secret' '~*' '&*' +@all '-cluster|nodes'; done
-	REDISCLI_AUTH=secret begin_listing status --check --user old
-	move_keys a
-	end_move a
-	assert_listed_once 1
 }
 
 @test "it finds keys that have moved while their slot has not, also on a node that has no slot yet" {

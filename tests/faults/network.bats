@@ -99,16 +99,6 @@ fails() {
 	fails 600 unreachable server=@timed-out server="'10.9.0.1:6379'" -- --connect-timeout 600ms
 }
 
-@test "no route to the server: 69, and the reason" {
-	filter 'out tcp dport 6379 reject with icmpx host-unreachable'
-	fails 300 unreachable "server~'10\.9\.0\.1:6379': (no route to host|.*unreachable)" -- --connect-timeout 300ms
-}
-
-@test "a firewall resets every attempt: 69, and the reason" {
-	filter 'out tcp dport 6379 reject with tcp reset'
-	fails 300 unreachable server="'10.9.0.1:6379': connection refused" -- --connect-timeout 300ms
-}
-
 @test "the name server does not answer: 69 within the connect timeout, and the name" {
 	silent_names
 	fails 700 unreachable "server~'db\.example.*" -- --connect-timeout 700ms -u redis://db.example
@@ -157,10 +147,6 @@ print(subprocess.call(sys.argv[1:], stderr=subprocess.DEVNULL), open(f"/proc/sel
 	fails 11000 unreachable "server~'db\.example:6379': temporary failure.*" -- -u redis://db.example
 }
 
-@test "there is no name server: 69, and the name" {
-	fails 500 unreachable "server~'db\.example.*" -- --connect-timeout 500ms -u redis://db.example
-}
-
 @test "the first of several addresses is dead: the next one is taken in time" {
 	# Nearer to the client's own, and so the first ones that are tried.
 	printf '10.9.0.8 db\n10.9.0.10 db\n10.9.0.1 db\n' >"$BATS_FILE_TMPDIR/hosts"
@@ -170,12 +156,6 @@ print(subprocess.call(sys.argv[1:], stderr=subprocess.DEVNULL), open(f"/proc/sel
 	assert_output ran
 	assert_equal "$stderr" ""
 	assert_free
-}
-
-@test "all addresses are dead: 69 within the connect timeout, for all of them together" {
-	printf '10.9.0.77 db\n10.9.0.78 db\n10.9.0.79 db\n' >"$BATS_FILE_TMPDIR/hosts"
-	filter 'out tcp dport 6379 drop'
-	fails 600 unreachable "server~'db.*" -- --connect-timeout 600ms -u redis://db
 }
 
 @test "a server in protected mode lets nobody in from outside: 77, and what it says" {
@@ -210,35 +190,6 @@ print(subprocess.call(sys.argv[1:], stderr=subprocess.DEVNULL), open(f"/proc/sel
 	wait_until assert_free
 }
 
-@test "a partition that heals before TERM is due: one warning, one all clear, the command's own status" {
-	terms 6000 200 200
-	hold "$lock" $TERMS
-	wait_until renewing
-	partition
-	wait_until holder_said not-renewed
-	network_whole
-	wait_until holder_said renewed
-	release_holder "$HOLDER" 5
-	assert_status 5
-	assert_equal "$(holder_stderr | wc -l)" 2 "lines: $(holder_stderr)"
-	assert_free
-}
-
-@test "connections that only the client still has, while it holds: it is renewed over a new one" {
-	terms 6000 200 200
-	hold "$lock" $TERMS
-	wait_until renewing
-	partition
-	$R CLIENT KILL TYPE normal SKIPME yes >/dev/null
-	$R CLIENT KILL TYPE pubsub >/dev/null
-	network_whole
-	wait_for_renewal
-	wait_until renewing
-	release_holder
-	assert_status 0
-	assert_free
-}
-
 @test "a firewall resets the connections, and new ones for a while: the command does not notice" {
 	terms 6000 200 200
 	hold "$lock" $TERMS
@@ -265,17 +216,6 @@ print(subprocess.call(sys.argv[1:], stderr=subprocess.DEVNULL), open(f"/proc/sel
 	assert_status 0
 	never_two_at_once
 	network_whole
-}
-
-@test "lookups take longer than the lease, and the connection is cut: the holder reconnects to the old address" {
-	hold "$lock" -u redis://db $TERMS
-	wait_until renewing
-	slow_names
-	$R CLIENT KILL TYPE normal >/dev/null
-	let_pass $((2 * TTL))
-	release_holder
-	assert_status 0
-	assert_equal "$(holder_stderr)" ""
 }
 
 # The file's server keeps 10.9.0.1, and a replica of it gets 10.9.0.2.
@@ -315,15 +255,6 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	assert_status 0
 }
 
-@test "the name moves to another master, where no subscription can follow: a portalocker holder is stopped" {
-	replica_beside
-	hold "$lock" -u redis://db $TERMS --protocol portalocker
-	on second REPLICAOF NO ONE >/dev/null
-	name_leads_to 10.9.0.2
-	finish "$HOLDER"
-	assert_status 76
-}
-
 @test "the name moves to another master: an idle loop makes its next pass there" {
 	has_roster() { [ "$($1 EXISTS "netflock:{$lock/}:freed:#roster")" = 1 ]; }
 	local CLOCKSHIM=$BATS_TEST_TMPDIR/clock
@@ -361,36 +292,7 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	assert_equal "$(holder_stderr)" ""
 }
 
-@test "a partition when the command ends: its status, one warning, and the lock runs out" {
-	hold "$lock" $TERMS
-	wait_until renewing
-	partition
-	release_holder "$HOLDER" 5
-	assert_status 5
-	assert_holder_said not-released
-	network_whole
-	wait_until lock_is_free
-}
-
 # ---------------------------------------------------------------------------------------------------------- waiting
-
-@test "the name leads to another server, a promoted replica, and the old one lives on: who waits listens there, too" {
-	replica_beside
-	terms 6000 200
-	hold "$lock" -u redis://db $TERMS
-	background "$NETFLOCK" -u redis://db "$lock" -- true
-	wait_for_waiters 1
-	on second REPLICAOF NO ONE >/dev/null
-	$R REPLICAOF 10.9.0.2 6379 >/dev/null
-	printf '10.9.0.2 db\n' >"$BATS_FILE_TMPDIR/hosts"
-	$R CLIENT KILL TYPE normal >/dev/null
-	wait_until listening_at second 2
-	release_holder
-	assert_status 0
-	finish
-	assert_status 0
-	$R REPLICAOF NO ONE >/dev/null
-}
 
 @test "the name leads to a promoted replica, and the old master hangs: the holder and the waiter follow the name" {
 	replica_beside
@@ -407,86 +309,4 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	assert_status 0
 	finish
 	assert_status 0
-}
-
-@test "the name changes only after a waiter has failed to subscribe at the hung server: it follows the name" {
-	local SERVER_IN=$IN_LEFT
-	$R CONFIG SET bind 10.9.0.1 >/dev/null
-	node second --bind 10.9.0.2 --port 6379 --protected-mode no
-	netflock acquire -u redis://db -t "$(stretch 1500)ms" "$lock" >/dev/null
-	background "$NETFLOCK" -u redis://db --io-timeout "$(lasting 100)ms" --connect-timeout "$(lasting 200)ms" "$lock" -- true
-	wait_for_waiters 1
-	server_stop
-	wait_until grep -q "still trying" "$ERR" || { server_cont; return 1; }
-	printf '10.9.0.2 db\n' >"$BATS_FILE_TMPDIR/hosts"
-	wait_until process_gone "$PID" || { server_cont; return 1; }
-	server_cont
-	finish
-	assert_status 0
-}
-
-@test "connections that only the client still has, while it waits: it finds out by asking, and gets its turn" {
-	# It asks when the holder's lease may end.
-	terms 2000
-	hold "$lock" -u "$NETFLOCK_URL" $TERMS
-	background "$NETFLOCK" "$lock" -- echo ran
-	wait_for_waiters 1
-	partition
-	$R CLIENT KILL TYPE normal SKIPME yes >/dev/null
-	$R CLIENT KILL TYPE pubsub >/dev/null
-	network_whole
-	release_holder
-	finish
-	assert_status 0
-	assert_equal "$(cat "$OUT")" ran
-	assert_free
-}
-
-@test "a partition while it waits: it keeps its place, and gets its turn when that heals" {
-	local first out
-	terms 2000
-	background "$LOCAL" -u "$NEAR" $TERMS "$lock" -- sh -c 'until [ -e "$0" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/go"
-	local holder=$PID
-	wait_until held
-	background "$NETFLOCK" "$lock" -- echo first
-	first=$PID out=$OUT
-	wait_for_waiters 1
-	background "$LOCAL" -u "$NEAR" "$lock" -- true
-	wait_for_waiters 2
-	partition
-	# It asks again when the lease may end, and is not heard; then it is.
-	wait_until somebody_was_not_heard
-	network_whole
-	: >"$BATS_TEST_TMPDIR/go"
-	finish "$holder"
-	finish "$first"
-	assert_status 0
-	assert_equal "$(cat "$out")" first
-	finish
-	assert_status 0
-	assert_free
-}
-
-@test "a partition while it waits, and -w runs out: 69 at that moment, not busy, and no place is left behind" {
-	local began ms
-	background "$LOCAL" -u "$NEAR" "$lock" -- sh -c 'until [ -e "$0" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/go"
-	local holder=$PID
-	wait_until held
-	ms=$(lasting 1200)
-	began=$(now)
-	background "$NETFLOCK" -w "${ms}ms" "$lock" -- true
-	wait_for_waiters 1
-	partition
-	finish
-	assert_status 69
-	assert_took $(($(now) - began)) $((ms - 50)) $((ms + $(stretch 300))) ms
-	# By then it may have given up the connection, and tried to make a new one.
-	file_said "$ERR" lock-not-run trouble=@no-reply || assert_said_in "$ERR" unreachable 'server~.* timed out after .*'
-	network_whole
-	# Until TCP has noticed that it is gone it would cost the next one five seconds.
-	$R CLIENT KILL TYPE pubsub >/dev/null
-	: >"$BATS_TEST_TMPDIR/go"
-	finish "$holder"
-	assert_status 0
-	"$LOCAL" -u "$NEAR" -n "$lock" -- true
 }

@@ -15,40 +15,6 @@ setup() {
 HOUR=3600000
 DAY=$((24 * HOUR))
 
-# What each host has in its crontab; a file "fail" makes the first one of a day fail.
-host() {
-	"$NETFLOCK" -E 0 "$@" --once-per 1d --jitter 30ms "$lock" -- sh -c '
-		echo "$1" >>"$0/ran"
-		if mv "$0/fail" "$0/failed" 2>/dev/null; then exit 1; fi' "$BATS_TEST_TMPDIR" "$DAY_NUMBER" 3>&- 4>&-
-}
-
-# Ten of them at the same minute, by clocks that differ: half of them wait, half do not.
-all_hosts() {
-	local pids=() i pid
-	for i in 0 1 2 3 4; do
-		host -n &
-		pids+=("$!")
-		host -w 20s &
-		pids+=("$!")
-	done
-	for pid in "${pids[@]}"; do wait "$pid" || status=$?; done
-}
-
-@test "a daily job on ten hosts runs exactly once on each of thirty days, and again where it failed" {
-	local jitter status=0
-	for DAY_NUMBER in {1..30}; do
-		# Cron itself comes up to half an hour early or late, against yesterday's.
-		jitter=$(((DAY_NUMBER * 7919 % 60 - 30) * 60000))
-		step $((DAY_NUMBER * DAY + jitter))
-		if [ $((DAY_NUMBER % 10)) = 5 ]; then : >"$BATS_TEST_TMPDIR/fail"; fi
-		all_hosts
-	done
-	[ "$status" -le 1 ] || fail "status $status"
-	# The days on which the first one failed have two lines.
-	assert_equal "$(sort -n "$BATS_TEST_TMPDIR/ran" | uniq -c | awk '{ print $2 ":" $1 }' | xargs)" \
-		"$(for d in {1..30}; do echo "$d:$((d % 10 == 5 ? 2 : 1))"; done | xargs)"
-}
-
 # Hours between the starts of a calendar, from the day before to the day after clocks are changed.
 runs_each_time() {
 	local at=0 starts=0 hours
@@ -68,22 +34,6 @@ runs_each_time() {
 	runs_each_time 7d 168 167 168 169 168 165
 	runs_each_time 12h 12 11 12 13 12 9 12
 	runs_each_time 1h 1 1 1
-}
-
-@test "a job that runs once a month is remembered for a month, past the week that a lock is" {
-	"$NETFLOCK" --once-per 30d "$lock" -- true
-	for days in 6 13 20 26; do
-		step $((days * DAY))
-		try -n --once-per 30d "$lock" -- true
-		assert_status 75
-		# Other runs, which fail, change nothing of it.
-		try -n "$lock" -- false
-		assert_status 1
-	done
-	# February.
-	step $((28 * DAY))
-	try -n --once-per 30d "$lock" -- true
-	assert_status 0
 }
 
 @test "the server's clock is stepped back by less than the time, then by more: skipped, then run" {

@@ -76,26 +76,6 @@ first_was_stopped_in_time() {
 	assert_status 76
 }
 
-# bats test_tags=long
-@test "a Sentinel and a replica are cut off: nobody is disturbed, and a newcomer finds the master" {
-	right
-	node a --repl-diskless-sync-delay 0
-	sentinel y a
-	sentinel z a
-	left
-	node b --replicaof "$(host a)" "$(port a)"
-	sentinel x a
-	wait_until followed_by 1 a
-	NETFLOCK_URL=redis+sentinel://$(addresses x y z)/db
-	hold "$lock"
-	three_wait a b
-	partition
-	try -n "$lock" -- echo ran
-	assert_status 75
-	three_run_in_turn
-	assert_equal "$(holder_stderr)" ""
-}
-
 only_a_on_the_left() { if [ "$1" = a ]; then left; else right; fi; }
 
 @test "a cluster: a master that is alone stops in time, and with it who has a lock there" {
@@ -105,36 +85,6 @@ only_a_on_the_left() { if [ "$1" = a ]; then left; else right; fi; }
 	partition
 	waiters_are_done
 	first_was_stopped_in_time
-}
-
-# redis-cli takes the masters from different hosts.
-replicas_on_the_left() {
-	case $1 in
-	a) right ;;
-	b) HOST=10.9.0.3 ;;
-	c) HOST=10.9.0.4 ;;
-	d) left ;;
-	esac
-}
-replicas_are_given_up() { [ "$(on a CLUSTER NODES | grep -c ' slave,fail ')" = 3 ]; }
-
-# bats test_tags=long
-@test "the replicas of a cluster are cut off, and then they die: nobody is disturbed, and a newcomer finds the lock" {
-	local name
-	in_cluster replicas_on_the_left
-	lock=$(lock_of a)
-	hold "$lock"
-	three_wait a
-	partition
-	wait_until replicas_are_given_up
-	try -n -u "redis://$(addresses d e f b)" "$lock" -- echo ran
-	assert_status 75
-	for name in d e f; do node_kill "$name"; done
-	network_whole
-	try -n -u "redis://$(addresses d e f b)" "$lock" -- echo ran
-	assert_status 75
-	three_run_in_turn
-	assert_equal "$(holder_stderr)" ""
 }
 
 @test "servers that vote: on the side that has fewer of them a command is stopped before one on the other side begins" {

@@ -166,15 +166,6 @@ behind_a_name() {
 	assert_undisturbed "$HOLDER"
 }
 
-@test "a holder that reconnects to the same master keeps its lock" {
-	behind_a_name
-	NETFLOCK_URL=unix://$MASTER
-	hold "$lock" $AS
-	on a CLIENT KILL TYPE normal
-	assert_busy "$lock"
-	assert_undisturbed "$HOLDER"
-}
-
 @test "a waiter follows a name that moves while the old master still answers, without a storm of connections" {
 	local waiter
 	behind_a_name

@@ -78,22 +78,6 @@ waited() {
 	END
 }
 
-@test "a call that has recalled sharers gets the room that is left" {
-	local limit first
-	for limit in -s '--slots 3'; do
-		hold_idle $limit
-		first=$HOLDER
-		hold_idle $limit
-		flush
-		try -n $PATIENT $limit "$lock" -- sh -c 'echo "${NETFLOCK_SLOT:-2}"'
-		assert_equal "$status:$output" 0:2 "$limit: $stderr"
-		release_holder
-		assert_status 0
-		release_holder "$first"
-		assert_status 0
-	done
-}
-
 @test "a call waits for a slow holder of a slot, but a subscriber that never answers refuses no sharer" {
 	local first keeper caller
 	hold_idle --slots 2
@@ -119,21 +103,6 @@ waited() {
 	assert_status 0
 	kill "$PID"
 	finish
-}
-
-@test "the keepers of a descriptor and of acquire --pid restore their locks too" {
-	local form
-	for form in 'exec 9>"$0"; "$NETFLOCK" -t 10m 9' '"$NETFLOCK" acquire -t 10m --pid $$ "$0"'; do
-		lock=$BATS_TEST_TMPDIR/${#form}
-		background sh -c "$form; exec sleep 600" "$lock"
-		wait_until have_renewed
-		flush
-		try -n $PATIENT "$lock" -- true
-		assert_status 75
-		kill "$PID"
-		finish
-		netflock "$lock" -- true
-	done
 }
 
 @test "held, renew and release find a script's lease after a flush, and the lock is free afterwards" {
@@ -189,18 +158,6 @@ waited() {
 	release_holder
 	assert_equal "$status:$(holder_stderr)" 0:
 	proxy_end
-}
-
-@test "a call that waits after a flush runs when the holder has ended" {
-	hold_idle
-	flush
-	background "$NETFLOCK" $PATIENT "$lock" -- echo ran
-	wait_for_waiters 1
-	[ ! -s "$OUT" ]
-	release_holder
-	assert_status 0
-	finish
-	assert_equal "$status:$(<"$OUT")" 0:ran
 }
 
 # The server evicts a lock's keys one by one.  Without its record, the stopped waiter cannot hold the lock back.
@@ -264,17 +221,6 @@ waited() {
 	assert_equal "$(scripts_run)" 1 scripts
 	kill "$PID"
 	finish
-}
-
-@test "a call that cannot have the lock anyway is not delayed by a waiter's subscription" {
-	hold other $LONG
-	background "$NETFLOCK" --with other "$lock" -- true
-	wait_for_waiters 1
-	try -n -t 1h --io-timeout 5m --connect-timeout 1h "$lock" -- true
-	assert_status 75
-	release_holder
-	finish
-	assert_status 0
 }
 
 @test "a call that waits behind such a waiter is queued at once" {

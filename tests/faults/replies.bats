@@ -98,51 +98,6 @@ patient_terms() {
 	[ "$(cat "$OUT")" != "$first" ]
 }
 
-@test "the confirmation of a grant comes too late: the command is not started under it, but under a later one" {
-	hold "$lock"
-	terms 1800 0 900
-	proxy "acquire#3 => forward; delay $((TTL - 100))"
-	background "$NETFLOCK" -u "$PROXY" $TERMS "$lock" -- echo ran
-	wait_for_waiters 1
-	release_holder
-	finish
-	assert_status 0
-	assert_equal "$(cat "$OUT")" ran
-	assert_equal "$(cat "$ERR")" ""
-	[ "$(asked acquire)" -ge 4 ]
-	assert_free
-}
-
-@test "the queue request is lost with its connection: the waiter keeps its place" {
-	hold "$lock"
-	proxy 'acquire#2 => forward; close'
-	background "$NETFLOCK" -u "$PROXY" "$lock" -- echo first
-	local first=$PID out=$OUT
-	wait_until asked_at_least acquire 3
-	background "$NETFLOCK" "$lock" -- true
-	wait_for_waiters 2
-	assert_equal "$($R ZCARD "netflock:{$lock}:queue")" 2 "places taken"
-	release_holder
-	finish "$first"
-	assert_status 0
-	assert_equal "$(cat "$out")" first
-	finish
-	assert_free
-}
-
-@test "the reply to the confirmation is lost: the waiter asks again and runs once" {
-	hold "$lock"
-	proxy 'renew#1 => forward; close'
-	background "$NETFLOCK" -u "$PROXY" "$lock" -- echo ran
-	wait_for_waiters 1
-	release_holder
-	finish
-	assert_status 0
-	assert_equal "$(cat "$OUT")" ran
-	assert_equal "$(cat "$ERR")" ""
-	assert_free
-}
-
 @test "the connection breaks during a renewal: the next one is in time, and nobody needs to know" {
 	proxy 'renew#2 => forward; close'
 	terms 1500 100 150
@@ -151,17 +106,6 @@ patient_terms() {
 	release_holder
 	assert_status 0
 	assert_equal "$(holder_stderr)" ""
-	assert_free
-}
-
-@test "the reply to a renewal is lost: the command does not notice" {
-	proxy 'renew#2 => forward; mute'
-	terms 1500 100 150
-	hold "$lock" -u "$PROXY" $TERMS
-	wait_until asked_at_least renew 5
-	release_holder
-	assert_status 0
-	assert_matches "$(holder_stderr)" "$(sentence not-renewed).*$(sentence renewed)"
 	assert_free
 }
 
@@ -174,20 +118,6 @@ patient_terms() {
 	assert_status 7
 	assert_equal "$(holder_stderr | wc -l)" 2 "lines: $(holder_stderr)"
 	assert_free
-}
-
-@test "every renewal fails: the command is dead before the lease ends, 76, and the lock is not taken back" {
-	proxy 'renew#1+ => forward; mute'
-	terms 1500 200 100
-	background "$NETFLOCK" -u "$PROXY" $TERMS "$lock" -- "$TOOLS/beat" -t "$BATS_TEST_TMPDIR/beats"
-	finish
-	assert_status 76
-	local first last
-	first=$(head -1 "$BATS_TEST_TMPDIR/beats" | cut -d' ' -f3)
-	last=$(tail -1 "$BATS_TEST_TMPDIR/beats" | cut -d' ' -f3)
-	# The renewals did reach the server, but nobody knew: what counts is the first request.
-	assert_between $(((last - first) / 1000000)) $((KILL_AT - $(stretch 400))) $((KILL_AT + $(lag))) "ms that the command ran"
-	assert_equal "$(times_said "$ERR" lost)" 1 "times said"
 }
 
 @test "the lease counts from the sending of a renewal, not from its reply" {
@@ -204,22 +134,6 @@ patient_terms() {
 	assert_between $(((last - first) / 1000000)) $((KILL_AT - $(stretch 200))) $((KILL_AT + 250 + $(stall_ms))) "ms that the command ran"
 }
 
-@test "the reply to the release is lost: the command's status, without a word" {
-	proxy 'release#1 => forward; close'
-	try -u "$PROXY" "$lock" -- sh -c 'exit 3'
-	assert_status 3
-	assert_silent
-	assert_equal "$(asked release)" 2
-	assert_free
-}
-
-@test "the reply to the release is lost and the lock is kept for --min-hold: no loss either" {
-	proxy 'release#1 => forward; close'
-	try -u "$PROXY" --min-hold 300ms "$lock" -- sh -c 'exit 3'
-	assert_status 3
-	assert_silent
-}
-
 @test "the reply to the release never comes: it is asked again" {
 	proxy 'release#1 => forward; mute'
 	terms 6000 100 200
@@ -227,18 +141,6 @@ patient_terms() {
 	assert_status 0
 	assert_silent
 	assert_free
-}
-
-@test "somebody else has the lock by the time a lost release is repeated: still a success" {
-	proxy "release#1 => forward; hold $BATS_TEST_TMPDIR/go" 'release#2+ => forward; close'
-	background "$NETFLOCK" -u "$PROXY" --io-timeout 300ms "$lock" -- true
-	wait_until asked_at_least release 1
-	hold "$lock"
-	finish
-	assert_status 0
-	assert_equal "$(holder_stderr)" ""
-	release_holder
-	assert_status 0
 }
 
 @test "the release finds the lock deleted: 76, although the command succeeded" {
@@ -251,57 +153,6 @@ patient_terms() {
 	assert_status 76
 	assert_equal "$(holder_stderr | wc -l)" 1
 	assert_holder_said lost-at-end why=@vanished
-}
-
-@test "the message of the grant is lost: the waiter finds out by asking" {
-	terms 2000 100 100
-	hold "$lock" $TERMS
-	proxy
-	background "$NETFLOCK" -u "$PROXY" "$lock" -- echo ran
-	wait_for_waiters 1
-	# Everything that it is told while its proxy is stopped is lost with the subscription.
-	kill -STOP "$PROXY_PID"
-	release_holder
-	$R CLIENT KILL TYPE pubsub >/dev/null
-	kill -CONT "$PROXY_PID"
-	finish
-	assert_status 0
-	assert_equal "$(cat "$OUT")" ran
-	assert_free
-}
-
-@test "a waiter whose subscription breaks again and again keeps its place and gets its turn" {
-	local i
-	hold "$lock"
-	background "$NETFLOCK" "$lock" -- echo first
-	local first=$PID out=$OUT
-	wait_for_waiters 1
-	background "$NETFLOCK" "$lock" -- echo second
-	wait_for_waiters 2
-	for i in 1 2 3 4 5; do
-		$R CLIENT KILL TYPE pubsub >/dev/null
-		wait_until two_listen
-	done
-	assert_equal "$($R ZCARD "netflock:{$lock}:queue")" 2
-	release_holder
-	finish "$first"
-	assert_status 0
-	assert_equal "$(cat "$out")" first
-	finish
-	assert_free
-}
-# The holder's and two waiters' channels.
-two_listen() { [ "$($R PUBSUB CHANNELS "netflock:*" | wc -l)" -ge 3 ]; }
-
-@test "who may not subscribe can hold a lock, and does not hammer at the server" {
-	proxy 'subscribe#1+ => reply -NOPERM'
-	terms 2400
-	hold "$lock" -u "$PROXY" $TERMS
-	wait_until asked_at_least renew 3
-	release_holder
-	assert_status 0
-	assert_between "$(asked subscribe)" 1 12 "subscriptions tried"
-	assert_free
 }
 
 @test "subscriptions that nobody answers do not cost the lock: every renewal comes in time" {

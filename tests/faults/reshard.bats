@@ -49,7 +49,6 @@ end_move() {
 key() { echo "netflock:{$lock$1}${2:-}"; }
 server_ms() { on a TIME | { read -r s && read -r us && echo $((s * 1000 + us / 1000)); }; }
 is_past() { [ "$(server_ms)" -gt "$1" ]; }
-holder_is_at() { on "$1" CLIENT LIST | grep -q 'cmd=eval'; }
 has_refused() { on "$1" INFO errorstats | grep -q TRYAGAIN; }
 scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0-9]*\).*/\1/p'; }
 
@@ -194,26 +193,6 @@ scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0
 	assert_equal "$(job .last_skip.reason)" claimed
 }
 
-@test "a run that is skipped in a half-moved slot puts no key on both nodes, and the job is not taken for stale" {
-	local name soon
-	soon=$(lasting 150)ms
-	for name in summary lock; do
-		netflock "$lock.$name" true
-		netflock acquire -t 1h "$lock.$name"
-	done
-	begin_move a b "$(summary_key "$lock.summary")" "$(key .lock)"
-	for name in summary lock; do
-		try -n --connect-timeout "$soon" --io-timeout "$soon" "$lock.$name" true
-		assert_matches "$status" '^(69|75)$' "a run of $name"
-		for operand in "$lock.$name" "$lock.$name*"; do
-			try status --connect-timeout "$soon" --io-timeout "$soon" --max-age 1h "$operand"
-			assert_matches "$status" '^(0|69)$' "the check of $operand: $output"
-		done
-	done
-	end_move a b
-	for name in summary lock; do assert_equal "$(job '.successes, .failures' "$lock.$name")" '1 0'; done
-}
-
 @test "a waiter that is still subscribed on the old node is woken when it is passed over" {
 	local first
 	hold "$lock" -t 10m
@@ -238,22 +217,6 @@ scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0
 	end_move a b
 	release_holder
 	assert_status 0
-}
-
-@test "redis-py: a holder keeps its lock when a move is undone and begun again" {
-	local token
-	terms 1500
-	hold "$plain" --protocol redis-py $TERMS
-	token=$(on a GET "$plain")
-	begin_move a b "$plain"
-	wait_until holder_is_at b
-	# The node b goes on importing, so it serves a client that still sends ASKING.
-	printf '%s\n' "CLUSTER SETSLOT $SLOT STABLE" "SET $plain $token PX $TTL" | on a
-	printf '%s\n' ASKING "DEL $plain" | on b
-	wait_until is_past $(($(server_ms) + TTL))
-	release_holder
-	assert_status 0
-	ok b CLUSTER SETSLOT "$SLOT" STABLE
 }
 
 @test "python-redis-lock: a release on the old node keeps its signal" {

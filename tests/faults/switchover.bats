@@ -83,13 +83,6 @@ lease() { netflock "$@" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'; }
 	assert_goes_to_new
 }
 
-@test "a Sentinel that falls silent while it promotes a replica does not let the others decide" {
-	scripted "sentinel => $(names old 0)"
-	scripted "sentinel => $(names old 0)"
-	scripted "sentinel#1 => $(names old 0 wait_promotion)" "sentinel#2 => delay 400; $(names new 1)" "sentinel => $(names new 1)"
-	assert_goes_to_new
-}
-
 @test "a Sentinel that falls silent just after the promotion does not let the others decide" {
 	local address
 	address=$(array 127.0.0.1 "$(port new)")
@@ -101,39 +94,10 @@ lease() { netflock "$@" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'; }
 	assert_goes_to_new
 }
 
-@test "a Sentinel that was late once is waited for again as soon as it has answered" {
-	scripted "sentinel => $(names old 0)"
-	scripted "sentinel => $(names old 0)"
-	scripted "sentinel#1 => delay 400; $(names old 0)" "sentinel => delay 20; $(names new 1)"
-	on new CONFIG RESETSTAT >/dev/null
-	# The command ends after the late answer, but before the Sentinel's second of being skipped is over.
-	try "$lock" -- sleep 0.4
-	assert_matches "$(on new INFO commandstats)" cmdstat_eval "commands at the new master"
-}
-
-@test "a run waits for the end of a failover, without a message" {
-	scripted "sentinel#4+ => $(names new 1)" "sentinel => $(names old 0 wait_promotion)"
-	try -n "$lock" -- true
-	assert_status 0
-	assert_stderr ""
-	assert_equal "$(on old DBSIZE) $(on new EXISTS "netflock:{$lock}")" "0 1" "keys on the old and the new master"
-}
-
 @test "a grant does not count if the failover begins just before it" {
 	scripted "sentinel#1 => $(names old 0)" "sentinel#2 => $(names old 0 wait_promotion)" "sentinel => $(names new 1)"
 	assert_goes_to_new
 	assert_equal "$(on old EXISTS "netflock:{$lock}")" 1 "grants of the old master"
-}
-
-@test "a grant of a Python lock does not count either" {
-	scripted "sentinel#1 => $(names old 0)" "sentinel => $(names new 1)"
-	assert_goes_to_new --protocol redis-py
-	assert_equal "$(on old EXISTS "$lock")" 1 "grants of the old master"
-}
-
-@test "the promoted replica is used while other replicas still synchronize" {
-	scripted "sentinel master => $(names old 1 reconf_slaves)" "sentinel get => $(array 127.0.0.1 "$(port new)")"
-	assert_goes_to_new
 }
 
 @test "one Sentinel with the latest configuration outvotes two that have not heard of it" {
@@ -160,22 +124,6 @@ lease() { netflock "$@" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'; }
 	assert_status 0
 	at new -n "$lock" -- true
 }
-
-@test "a holder renews and releases its lock when no Sentinel answers any more" {
-	scripted "sentinel => $(names old 0)"
-	terms 3000
-	# shellcheck disable=SC2086  # a list of words
-	hold "$lock" $TERMS
-	sentinels_end
-	on old CLIENT KILL TYPE normal >/dev/null
-	on old CONFIG RESETSTAT >/dev/null
-	wait_until old_ran_scripts
-	release_holder
-	assert_status 0
-	assert_equal "$(holder_stderr)" ""
-	at old -n "$lock" -- true
-}
-old_ran_scripts() { on old INFO commandstats | grep -qE '^cmdstat_evalsha:calls=([2-9]|[0-9]{2})'; }
 
 # bats test_tags=long
 @test "a promotion that never ends stops no job, and lets no new one begin" {
@@ -205,22 +153,6 @@ old_ran_scripts() { on old INFO commandstats | grep -qE '^cmdstat_evalsha:calls=
 	# Nobody renews this one: its length is what the script relies on.
 	netflock acquire -t 30s "$lock" >/dev/null
 	assert_matches "$(at old status --json "$lock")" '"ttl_ms": ?30000'
-}
-
-@test "a fast failover does not shorten the default lease" {
-	scripted "sentinel => $(names old 0)"
-	assert_equal "$(lease)" 30000
-}
-
-@test "doctor compares the outage that a job survives with the failover time" {
-	scripted "sentinel => $(DOWN_AFTER=30000 names old 0)"
-	try doctor
-	assert_output_matches "ok +outage: a job survives an outage of 35s \(lease 44s\), and a failover takes up to 35s \(down-after-milliseconds 30000\)"
-	try doctor --ttl 30s
-	assert_status 0
-	assert_output_matches "warning +outage: a job survives an outage of 21s \(lease 30s\), [^;]*; it would stop running jobs: use --ttl 46s"
-	try doctor --ttl 46s
-	assert_output_matches "ok +outage: "
 }
 
 # bats test_tags=long

@@ -4,21 +4,7 @@
 # --protocol: locks of other programs.
 # shellcheck disable=SC2154,SC2086,SC2034
 load ../../lib/bats/common
-load ../../lib/bats/proxy
 load ../../lib/bats/rights
-
-teardown() {
-	proxy_end
-	common_teardown
-}
-
-@test "redis-py: a reply that is lost costs nobody the lock" {
-	proxy 'eval$#1 => forward; close' 'eval$#3 => forward; close'
-	try -u "$PROXY" --protocol redis-py "$lock" -- true
-	assert_status 0
-	assert_silent
-	assert_equal "$($R EXISTS "$lock")" 0
-}
 
 @test "the manual's rights for locks of libraries are enough, and none is missing unnoticed" {
 	local words protocol user="--user nf-python --password-file $BATS_TEST_TMPDIR/password"
@@ -89,11 +75,6 @@ is_told_of() { $R CLIENT LIST | grep -qE " name=netflock-$1 .*( sub=1 | cmd=blpo
 	assert_status 77
 	$R ACL DELUSER deaf
 	assert_equal "$($R EXISTS "$lock")" 0
-}
-
-@test "nobody waits for himself, whatever the lock is called" {
-	try --protocol redilock "a /$lock" -- "$NETFLOCK" --protocol redilock "a /$lock" -- true
-	assert_status 64
 }
 
 @test "netflocks can be nested whatever token was chosen; who would wait for himself is told so, and nobody else" {

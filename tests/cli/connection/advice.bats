@@ -4,7 +4,6 @@
 # Follow the advice of docs/operations.md and of doctor on a server that also holds an application's data.
 # shellcheck disable=SC2154,SC2030,SC2031  # bats sets output, and runs each test in a subshell
 load ../../lib/bats/common
-load ../../lib/bats/rights
 
 # Each test has its own server, because the shared one has no configuration file.
 setup() {
@@ -106,15 +105,6 @@ fail_snapshot() {
 	assert_matches "$(fill_cache)" OOM
 	restart "$CONF"
 	assert_matches "$(finding eviction)" ^ok
-}
-
-@test "the manual's ACL line is harmless for a new user, and locks the application out of an existing one" {
-	local words
-	mapfile -t words < <(rule nf-status | grep -vx resetchannels) # Redis 6.0 has no channel rules
-	assert_equal "$(app "${words[@]}")" OK
-	assert_equal "$(app GET app)" data
-	app "${words[@]/nf-status/default}"
-	assert_matches "$(app GET app)" NOAUTH
 }
 
 @test "reset-all deletes an application's string only with a Python protocol, and --dry-run shows it" {

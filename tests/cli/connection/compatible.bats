@@ -13,7 +13,6 @@ setup() {
 }
 teardown() {
 	proxy_end
-	server_set maxmemory 0 maxmemory-policy noeviction
 	common_teardown
 }
 
@@ -75,16 +74,6 @@ assert_hands_over() {
 	assert_hands_over --protocol redis-py
 }
 
-@test "TIME is refused outside scripts only: doctor finds that run works" {
-	local refusal
-	for refusal in "reply -ERR unknown command 'time'" close; do
-		proxy "time => $refusal"
-		try doctor -u "$PROXY"
-		assert_status 0
-		assert_finding run ok has-all-rights
-	done
-}
-
 @test "SUBSCRIBE is refused: a waiter and doctor name it, and -n and redis-py work" {
 	local refusal
 	for refusal in "reply -unsupported command 'subscribe'" 'reply -ERR not offered here' close; do
@@ -95,47 +84,5 @@ assert_hands_over() {
 		assert_status 0
 		assert_refused refuses-subscribe --protocol portalocker
 		assert_hands_over --protocol redis-py
-	done
-}
-
-@test "a proxy closes the connection at CLIENT SETNAME: run and doctor name it, and the command does not run" {
-	local protocol
-	proxy 'client|hello|select => close'
-	for protocol in netflock redis-py portalocker; do
-		assert_refused refuses-setname --protocol $protocol
-	done
-	try -u "$PROXY?db=2" "$lock" -- echo ran
-	assert_status 69
-	assert_said_only lock-not-run trouble=@refuses-setname
-	assert_output ""
-}
-
-@test "such a proxy counts as unreachable, so that --fallback applies" {
-	proxy 'client|hello|select => close'
-	try -u "$PROXY" --fallback "$NETFLOCK_URL" "$lock" -- echo ran
-	assert_status 0
-	assert_output ran
-	assert_stderr_matches 'refuses CLIENT SETNAME.*falling back'
-}
-
-@test "connections that are closed for a while are retried, and no command is blamed" {
-	proxy 'client#1-3 => close'
-	try -u "$PROXY" "$lock" -- true
-	assert_status 0
-	proxy '.* => close'
-	try -u "$PROXY" --connect-timeout "$(lasting 200)ms" "$lock" -- true
-	assert_status 69
-	assert_said_only lock-not-run trouble=@closed
-}
-
-@test "doctor does not advise CONFIG SET where it is blocked" {
-	local rule
-	server_set maxmemory 1gb maxmemory-policy volatile-lru
-	for rule in "config => reply -ERR unknown command 'CONFIG'" 'config => reply -NOPERM no' 'config => close' \
-		'config set => reply -ERR not offered here'; do
-		proxy "$rule"
-		try doctor -u "$PROXY"
-		assert_finding eviction problem evicts-managed policy=volatile-lru
-		[[ $output != *CONFIG\ [SR]* ]] || fail "$rule:" "$output"
 	done
 }

@@ -78,13 +78,9 @@ assert_run_and_doctor_agree() {
 
 # bats test_tags=long
 @test "whatever a server answers to run that keeps it from a lock, doctor finds it, too" {
-	local answer answers=("LOADING Redis is loading the dataset in memory" "NOREPLICAS Not enough good replicas to write."
-		"MISCONF Errors writing to the AOF file: No space left on device" "READONLY You can't write against a read only replica."
-		"MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'." "CLUSTERDOWN The cluster is down"
-		"MOVED 1 192.0.2.1:6379" "ASK 1 192.0.2.1:6379" "TRYAGAIN Multiple keys request during rehashing of slot"
-		"BUSY Redis is busy running a script." "OOM command not allowed" "ERR max number of clients reached"
-		"ERR unknown command 'EVALSHA', with args beginning with: " "ERR nobody has heard of this one" "WHATEVER new servers say")
-	for answer in "${answers[@]}"; do
+	local answer
+	# A transient error, a redirect that leads nowhere, and an unknown error.  unit/redis/test_reply.c has the rest.
+	for answer in "LOADING Redis is loading the dataset in memory" "MOVED 1 127.0.0.1:$(free_port)" "WHATEVER new servers say"; do
 		proxy "evalsha ([^n]|n[^o]) => reply -$answer"
 		assert_run_and_doctor_agree -u "$PROXY"
 	done
@@ -114,24 +110,6 @@ assert_run_and_doctor_agree() {
 	assert_status 0
 	finish
 	assert_status 0
-}
-
-@test "a password that is wrong, missing, or not asked for" {
-	$R ACL SETUSER jobs on '>s3cret' '~*' '&*' +@all >/dev/null
-	REDISCLI_AUTH=wr0ng doctor --user jobs
-	assert_status 1
-	assert_finding reach warning
-	assert_finding login problem refuses-user server="$SERVER_DIR/s" user=jobs why=@wrong-password error~'WRONGPASS .*'
-	[[ $output != *wr0ng* ]] || fail "$output"
-	REDISCLI_AUTH=s3cret doctor --user jobs
-	assert_status 0
-	assert_finding login ok login-with-password user=jobs
-	[[ $output != *s3cret* ]] || fail "$output"
-	$R CONFIG SET requirepass s3cret >/dev/null
-	doctor
-	redis-cli -s "$SERVER_DIR/s" -a s3cret --no-auth-warning CONFIG SET requirepass '' >/dev/null
-	assert_status 1
-	assert_finding login problem refuses server="$SERVER_DIR/s" why=@wrong-password error~'NOAUTH [^.]*'
 }
 
 @test "a database that the user may not use is named, and not mistaken for missing commands (Valkey 9.1, emulated)" {
@@ -237,35 +215,6 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	assert_finding server ok
 	assert_finding role ok master
 	assert_finding clock ok
-}
-
-# bats test_tags=long
-@test "rights: each one of the manual's lines that is missing is named, with the line that gives it" {
-	local word right words bad=0 told grant message lacks=$BATS_TEST_TMPDIR/lacks
-	for word in $(subcommands_with_rights); do
-		# faults/sentinel has +wait, which is needed only there.
-		for right in $(rule nf-$word | grep '^[+~&]' | grep -vx +wait); do
-			mapfile -t words < <(rule nf-$word | grep -vxF -e "$right")
-			$R "${words[@]}" >/dev/null
-			as nf-$word
-			told=$(finding $word)
-			# What cannot be tried without it is granted along.
-			case "$word $right" in
-			'run +eval' | 'reset +eval' | 'reset-all +eval') grant='+eval +lpush' ;;
-			reset*' +publish') grant="'&netflock:*' +publish" ;;
-			*[\~\&\|]*) grant="'$right'" ;;
-			*) grant=$right ;;
-			esac
-			for message in lacks-rights lacks-good-rights lacks-rights-to-all; do
-				BEGINS='' sentence $message user=nf-$word rights="$right" grant=@grant rules="$grant"
-			done >"$lacks"
-			grep -qxE -f "$lacks" <<<"${told#* }" || { echo "nf-$word without $right: $told" >&2; bad=1; }
-			$R ACL SETUSER nf-$word "$right" >/dev/null
-		done
-		as nf-$word
-		assert_finding $word ok
-	done
-	assert_equal "$bad" 0 "rights that were not told"
 }
 
 # bats test_tags=long

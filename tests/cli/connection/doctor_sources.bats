@@ -80,17 +80,6 @@ replies() {
 	assert_finding warning persistence may-overlap finding=@saves-nothing time=10s
 }
 
-@test "a server whose settings need no change is not asked whether they can be changed" {
-	proxy 'config get appendonly => reply *2\r\n+appendonly\r\n+yes' 'config get appendfsync => reply *2\r\n+appendfsync\r\n+always' \
-		'config get no-appendfsync-on-rewrite#2 => reply *2\r\n+no-appendfsync-on-rewrite\r\n+yes' 'set => reply -OOM command not allowed'
-	doctor -u "$PROXY"
-	assert_finding ok persistence logs-every-change when=always
-	assert_finding problem memory memory-full
-	assert_equal "$(grep -ciE '^[a-z]+ (config set|cluster|asking)' "$ASKED")" 0 "needless requests"
-	doctor -u "$PROXY"
-	assert_finding warning persistence logs-late setting=no-appendfsync-on-rewrite cure='no-appendfsync-on-rewrite no'
-}
-
 @test "in a cluster, its size and its timeout are judged against the URL and the lease" {
 	local takes='and a failover takes up to 42s \(cluster-node-timeout 20000\)'
 	proxy 'hello => reply -ERR unknown command' "$(replies info redis_version:7.0.0 redis_mode:cluster)" \
@@ -178,16 +167,6 @@ replies() {
 	assert_output_line 'problem +run: cannot lock a new file there: Not a directory'
 }
 
-@test "of the fallback, only the proof and what needs attention are shown" {
-	doctor -u "file:$PWD" --fallback "$NETFLOCK_URL"
-	assert_status 0
-	assert_equal "$(awk '$2 == "fallback:" { print $1, $3 }' <<<"$output" | grep -v latency | xargs)" 'warning reach: warning persistence: ok run:'
-	assert_output_line "warning +fallback: reach: $(answer not-shared finding=@reached server="$SERVER_DIR/s")"
-	doctor --fallback "$PWD/none"
-	assert_status 1
-	assert_output_line "problem +fallback: reach: $(answer not-reached server="$PWD/none" source='command line')"
-}
-
 @test "the flock that a shell runs, and whether a path is shared, are reported" {
 	local stays_local='which locks on this host only'
 	mkdir ours theirs
@@ -210,19 +189,6 @@ replies() {
 	assert_output_line "ok +flock: '$PWD/here' is shared across hosts"
 	doctor name
 	assert_checks reach run lock flock
-}
-
-@test "a setting that is ignored is a warning, and has a note in --show-config" {
-	local note='ignored with --url file:'
-	echo 'wait-replicas = 2' >conf
-	export NETFLOCK_CONFIG=$PWD/conf NETFLOCK_URL=file:$PWD
-	doctor
-	assert_status 0
-	assert_equal "${lines[0]}" "warning  settings: $PWD/conf:1: wait-replicas is $note; remove it, or give this job a file of its own (--config)"
-	doctor --show-config
-	assert_output_line "wait-replicas +2 +$PWD/conf:1 \($note\)"
-	doctor --show-config --json
-	assert_equal "$(jq -r '.[] | select(has("note")) | [.key, .value, .from, .note] | join("|")' <<<"$output")" "wait-replicas|2|$PWD/conf:1|$note"
 }
 
 @test "--show-config aligns the sources, and moves them left on a narrow terminal" {

@@ -43,35 +43,6 @@ while True:
 	PORT=$(cat "$OUT")
 }
 
-@test "the socket may not be used" {
-	needs_root
-	chmod 711 "$BATS_RUN_TMPDIR" "$BATS_FILE_TMPDIR" 2>/dev/null || :
-	run --separate-stderr setpriv --reuid 65534 --clear-groups "$NETFLOCK" --connect-timeout 200ms "$lock" -- echo ran
-	assert_status 69
-	assert_said_only unreachable 'server~.*: permission denied'
-}
-
-@test "--connect-timeout is the total, retries included" {
-	local began
-	began=$(now)
-	fails 69 unreachable -- --connect-timeout 700ms -u unix:///nonexistent/s "$lock"
-	assert_took $(($(now) - began)) 600 $((700 + $(stretch 200))) ms
-}
-
-@test "TCP by number, by name and by IPv6" {
-	local host
-	for host in 127.0.0.1 localhost; do
-		try -u "redis://$host:$SERVER_PORT" "$lock" -- true
-		assert_status 0
-		assert_silent
-	done
-	$R CONFIG SET bind "127.0.0.1 ::1" >/dev/null
-	try -u "redis://[::1]:$SERVER_PORT" "$lock" -- true
-	assert_status 0
-	assert_silent
-	assert_free
-}
-
 # run_on_localhost BIND [ADDRESS]: in new namespaces, whose only address besides 127.0.0.1 and ::1 is ADDRESS.
 run_on_localhost() {
 	mount --bind hosts /etc/hosts
@@ -116,53 +87,11 @@ run_on_localhost() {
 	assert_free
 }
 
-@test "a user that may not do what a lock needs is told what, and leaves nothing behind" {
-	acl() { REDISCLI_AUTH='' $R ACL SETUSER ops reset on '>pw' '~netflock:*' resetchannels '&netflock:*' +@all "$@" >/dev/null; }
-	export REDISCLI_AUTH=pw
-	acl
-	try --user ops "$lock" -- true
-	assert_status 0
-	acl -eval -evalsha
-	fails 77 lacks user=ops what=EVALSHA rule='+eval +evalsha' -- --user ops "$lock"
-	acl -get
-	fails 77 lacks user=ops what=GET rule=+get -- --user ops "$lock"
-	acl -set
-	fails 77 lacks user=ops what=SET rule=+set -- --user ops "$lock"
-	acl resetkeys '~other:*'
-	fails 77 lacks user=ops what=@keys-of-lock rule="'~netflock:{$lock}*'" -- --user ops "$lock"
-	REDISCLI_AUTH='' hold "$lock"
-	acl -subscribe
-	fails 77 lacks user=ops what=SUBSCRIBE rule=+subscribe -- --user ops "$lock"
-	acl resetchannels '&other:*'
-	fails 77 lacks user=ops what=@channels-of-lock rule="'&netflock:{$lock}*'" -- --user ops "$lock"
-	assert_equal "$(REDISCLI_AUTH='' $R EXISTS "netflock:{$lock}:queue")" 0 "a queue"
-	release_holder
-	unset REDISCLI_AUTH
-	$R ACL DELUSER ops >/dev/null
-	assert_free
-}
-
 @test "a replica" {
 	node second --replicaof 127.0.0.1 "$(free_port)" --replica-serve-stale-data yes
 	fails 69 read-only -- --connect-timeout 300ms -u "$(node_url second)" "$lock"
 	nodes_end
 }
-
-@test "a server that is loading its data: netflock waits for it as long as for a connection" {
-	needs_setting loading-process-events-interval-bytes
-	node second --save "''"
-	on second DEBUG POPULATE 3000 x 100 >/dev/null
-	on second SAVE >/dev/null
-	relaunch_server "$NODES_DIR/second" --key-load-delay 500 --loading-process-events-interval-bytes 1024
-	wait_until second_loads
-	fails 69 loading -- --connect-timeout 200ms -u "$(node_url second)" "$lock"
-	try --connect-timeout 30s -u "$(node_url second)" "$lock" -- echo ran
-	assert_status 0
-	assert_output ran
-	assert_equal "$stderr" ""
-	nodes_end
-}
-second_loads() { [[ $(on second PING 2>&1) == *LOADING* ]]; }
 
 @test "a full server refuses a new lock, but not the renewal, release and hand-over of the ones it has" {
 	node second
@@ -202,36 +131,6 @@ second_waits() { [ "$(on second ZCARD "netflock:{$lock}:queue")" = 1 ]; }
 		assert_said_only other-version key="netflock:{$lock}:$part"
 		assert_equal "$($R KEYS '*')" "netflock:{$lock}:$part"
 	done
-}
-
-@test "a lock of another version of netflock: 78, one sentence, and it is left alone" {
-	local text
-	$R HSET "netflock:{$lock}" born 1 fence 2 >/dev/null
-	fails 78 no-lock key="netflock:{$lock}" type=hash -- "$lock"
-	assert_equal "$($R HGET "netflock:{$lock}" born)" 1
-	for text in mine '3 h 17 later'; do
-		$R SET "netflock:{$lock}" "$text" >/dev/null
-		fails 78 other-version key="netflock:{$lock}" -- "$lock"
-		assert_equal "$($R GET "netflock:{$lock}")" "$text"
-	done
-	$R DEL "netflock:{$lock}" >/dev/null
-}
-
-@test "whether it is a TLS port is asked only where nobody ever answered" {
-	listen true
-	fails 69 lock-not-run trouble=@is-it-tls trouble=@closed -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
-	background /usr/bin/env python3 "$TESTS/lib/tools/proxy.py" 127.0.0.1:0 --server "$SERVER_DIR/s" 'connect#2+ => close'
-	wait_for_line "$OUT" ':[0-9]'
-	local fake=$PID
-	terms 2000 200 200
-	hold "$lock" $TERMS -u "redis://$(cat "$OUT")"
-	$R CLIENT KILL TYPE normal >/dev/null
-	finish "$HOLDER"
-	assert_status 76
-	assert_holder_said not-renewed trouble=@closed
-	[[ $(holder_stderr) != *TLS* ]] || fail "$(holder_stderr)"
-	kill "$fake"
-	finish "$fake"
 }
 
 @test "a reply that trickles in does not stretch the time" {

@@ -46,14 +46,6 @@ refused() {
 	shows password-file "$pw $conf:3"
 }
 
-@test "the user's file keeps the login of the system's file for the same url" {
-	needs_glibc
-	configure "$SERVER_TCP" "${login[@]}"
-	echo "url = $SERVER_TCP" >"$BATS_TEST_TMPDIR/netflock.conf"
-	NETFLOCK_URL='' NETFLOCK_CONFIG='' XDG_CONFIG_HOME=$BATS_TEST_TMPDIR LD_PRELOAD=$TOOLS/etcshim.so ETCSHIM=$conf \
-		ASAN_OPTIONS+=:verify_asan_link_order=0 shows password "*** $pw"
-}
-
 # in_two_files USER SYSTEM COMMAND...: run COMMAND with these lines in the user's file, $user, and in the system's.
 in_two_files() {
 	user=$BATS_TEST_TMPDIR/netflock.conf

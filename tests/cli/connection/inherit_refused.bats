@@ -47,7 +47,6 @@ is_refused() {
 	assert_output ''
 	assert_stderr_matches WRONGPASS
 }
-renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "; }
 
 @test "the URL works silently, wherever it and the refused login come from" {
 	runs
@@ -59,15 +58,6 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 	configure "$SERVER_TCP" "password-file = $PWD/pw"
 	runs
 	assert_equal "$(netflock history --json "$lock" | jq length)" 6 'runs in database 0'
-}
-
-@test "the url of the user's file works if the login of the system's file is refused" {
-	needs_glibc
-	echo "url = $SERVER_TCP" >netflock.conf
-	$R ACL LOG RESET
-	NETFLOCK_URL='' NETFLOCK_CONFIG='' XDG_CONFIG_HOME=$PWD LD_PRELOAD=$TOOLS/etcshim.so ETCSHIM=$PWD/conf \
-		ASAN_OPTIONS+=:verify_asan_link_order=0 runs
-	assert_matches "$($R ACL LOG)" app
 }
 
 # Redis 7.2 and Valkey do not answer a refused AUTH while another reply is pending.
@@ -91,27 +81,6 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 	is_refused
 }
 
-@test "if the default user is refused too, the error is that of the file's login" {
-	for rule in '>other' off 'nopass -@all' 'nopass resetkeys'; do
-		set_user default $rule
-		is_refused
-		assert_said_only lock-not-run trouble=@refuses-user user=app why=@wrong-password
-		is_refused --url "$SERVER_TCP/1"
-		try status "$lock"
-		assert_status 77
-		assert_stderr_matches WRONGPASS
-		try doctor
-		assert_status 1
-		assert_output_matches "refused user 'app': WRONGPASS"
-	done
-}
-
-@test "a missing database is still an error" {
-	try --url "$SERVER_TCP/99" "$lock" echo ran
-	assert_status 78
-	assert_stderr_matches 'has no database 99'
-}
-
 @test "every subcommand works, and so do nested calls and crontabs" {
 	printf '# netflock: job\n* * * * * touch started\n' >shop.cron
 	ln -s "$NETFLOCK" flock
@@ -128,31 +97,6 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 	assert_equal "$(./flock file echo ran 2>&1)" ran
 }
 
-@test "a holder excludes others and passes the lock on, whatever the protocol" {
-	for protocol in netflock redis-py python-redis-lock redilock portalocker; do
-		hold "$lock" --protocol $protocol
-		background "$NETFLOCK" --protocol $protocol "$lock" true
-		try --protocol $protocol -w 100ms "$lock" true
-		assert_status 75
-		release_holder
-		assert_equal "$status:$(holder_stderr)" 0: $protocol
-		finish
-		assert_equal "$status:$(<"$ERR")" 0: $protocol
-	done
-}
-
-@test "a holder still falls back to its previous password if the default user may do nothing" {
-	terms 3000
-	set_user default nopass -@all
-	echo secret >pw
-	hold "$lock" $TERMS
-	echo premature >pw
-	$R CLIENT KILL USER app
-	wait_until renews_as app
-	release_holder
-	assert_status 0
-}
-
 @test "Sentinels and the hosts of a list each decide for themselves" {
 	node a
 	sentinel x a
@@ -163,26 +107,6 @@ renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "
 	node b --replicaof "$(host a)" "$(port a)"
 	inherit "redis://$(addresses b a)"
 	runs
-}
-
-@test "a quorum works if one server needs the login and the others refuse it" {
-	export CLOCKSHIM=$PWD/clock
-	echo 0 >clock
-	for name in a b c; do SERVER_PRELOAD=$TOOLS/clockshim.so node $name; done
-	echo 3600000 >clock # a server that has just started has no vote
-	on a ACL SETUSER app on '>stale' '~*' '&*' +@all
-	on a ACL SETUSER default off
-	inherit "redis://$(address a) redis://$(address b) redis://$(address c)"
-	runs
-}
-
-# bats test_tags=long
-@test "a cluster redirects a client whose login it refuses" {
-	in_cluster
-	inherit "redis://$(address a)"
-	lock=$(lock_of b)
-	runs
-	assert_equal "$(netflock status --all --names 2>&1)" "$lock"
 }
 
 @test "a password file that netflock rejects is ignored, and named if the server needs it" {

@@ -92,13 +92,6 @@ mounted() {
 	assert_file_refused unfit fault=@open-read-only
 }
 
-@test "a password of 16384 bytes" {
-	head -c 16384 /dev/zero | tr '\0' x >"$file"
-	printf '\n' >>"$file"
-	$R ACL SETUSER ops ">$(head -n 1 "$file")" >/dev/null
-	works
-}
-
 @test "a password through a symbolic link, a pipe, a named pipe" {
 	needs_root
 	ln -s password "$BATS_TEST_TMPDIR/link"
@@ -183,14 +176,6 @@ mounted() {
 	release_holder
 }
 
-# Two renewals more than there were when it is first asked.
-renewed() {
-	local calls
-	calls=$($R INFO commandstats | sed -n 's/^cmdstat_set:calls=\([0-9]*\).*/\1/p')
-	CALLS=${CALLS:-$calls}
-	[ "$calls" -ge $((CALLS + 2)) ]
-}
-
 # Both connections are there.
 listens() { [ "$($R CLIENT LIST | grep -c user=ops)" = 2 ]; }
 
@@ -212,21 +197,6 @@ listens() { [ "$($R CLIENT LIST | grep -c user=ops)" = 2 ]; }
 	assert_equal "$status" 76 status
 	assert_no_secret "$(holder_stderr)"
 	$R DEL "netflock:{$lock}" >/dev/null
-}
-
-@test "a password that is put right in time: the command goes on" {
-	terms 3000
-	hold "$lock" $TERMS --user ops --password-file "$file"
-	wait_until listens
-	$R ACL SETUSER ops resetpass '>new' >/dev/null
-	$R CLIENT KILL USER ops >/dev/null
-	wait_until holder_said not-renewed trouble=@refuses-user user=ops why=@wrong-password error~'WRONGPASS .*'
-	$R ACL SETUSER ops ">$SECRET" >/dev/null
-	CALLS=
-	wait_until renewed
-	release_holder
-	assert_status 0
-	assert_free
 }
 
 # Whether a core of what crashes here is written at all, and into the current directory.

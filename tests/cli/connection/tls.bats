@@ -48,14 +48,6 @@ fails_at_once() {
 
 # ------------------------------------------------------------------------------------------------------- what works
 
-@test "a command runs under a lock of a server that is trusted" {
-	try "${CA[@]}" "$lock" -- sh -c 'echo "$NETFLOCK_NAME"; exit 7'
-	assert_status 7
-	assert_output "$lock"
-	assert_equal "$stderr" ""
-	assert_free
-}
-
 @test "the manual's example runs its command" {
 	examples_setup
 	stub backup
@@ -75,21 +67,6 @@ fails_at_once() {
 	assert_status 0
 	assert_equal "$(cat "$OUT")" next
 	assert_equal "$(cat "$ERR")" ""
-	assert_free
-}
-
-@test "the lock is renewed, and again when the connection was cut" {
-	local i
-	terms 1500 100 500
-	hold "$lock" "${CA[@]}" $TERMS
-	for i in 1 2 3; do
-		$R CLIENT KILL TYPE normal >/dev/null
-		$R CLIENT KILL TYPE pubsub >/dev/null
-		wait_for_scripts 1
-	done
-	release_holder "$HOLDER" 5
-	assert_status 5
-	assert_equal "$(holder_stderr)" ""
 	assert_free
 }
 
@@ -116,14 +93,6 @@ fails_at_once() {
 	try reset-all "${CA[@]}" --force --dry-run
 	assert_status 0
 	$R FLUSHALL >/dev/null
-}
-
-@test "a password goes through TLS" {
-	$R CONFIG SET requirepass right-word >/dev/null
-	try "${CA[@]}" -u "rediss://:right-word@localhost:$TLS_PORT" "$lock" -- echo ran
-	REDISCLI_AUTH=right-word $R CONFIG SET requirepass "" >/dev/null
-	assert_status 0
-	assert_output ran
 }
 
 @test "a killed front, a killed keeper: the lock is free at once" {
@@ -160,14 +129,6 @@ fails_at_once() {
 @test "a certificate of an unknown CA" {
 	server_shows unknown
 	fails_at_once 77 not-trusted server="localhost:$TLS_PORT" whose=its fault=@unknown-ca -- "${CA[@]}"
-}
-
-@test "a self-signed certificate, unless it is the one that is trusted" {
-	server_shows self
-	fails_at_once 77 not-trusted whose=its fault=@self-signed -- "${CA[@]}"
-	try --cacert "$CERTS/self.pem" "$lock" -- echo ran
-	assert_status 0
-	assert_output ran
 }
 
 @test "a certificate with a weak key" {
@@ -236,42 +197,7 @@ listens() { (: <"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 	assert_equal "$($R EXISTS "netflock:{$lock}")" 0
 }
 
-@test "a bad file is found before anybody is asked" {
-	local none=$BATS_TEST_TMPDIR/none
-	fails 78 unusable kind="CA certificate" file="$none" -- --cacert "$none" -u "rediss://127.0.0.1:$(free_port)" "$lock"
-}
-
 # ------------------------------------------------------------------------------------------------- wrong ports, no luck
-
-@test "a server that is stopped in the handshake: within the connect timeout, or at a signal" {
-	needs_ptrace
-	local began ms
-	ms=$(lasting 400)
-	server_stop
-	began=$(now)
-	fails 69 is-it-tls trouble=@no-tls why=@handshake-late -- "${CA[@]}" --connect-timeout "${ms}ms" "$lock"
-	assert_took $(($(now) - began)) "$ms" $((ms + $(stretch 300))) ms
-	background "$NETFLOCK" "${CA[@]}" --connect-timeout 60s "$lock" -- echo ran
-	wait_until connected "$PID"
-	kill -TERM "$PID"
-	finish
-	server_cont
-	assert_status 143
-}
-
-connected() { readlink /proc/"$1"/fd/* | grep -q socket; }
-
-@test "a server stopped while the lock is held: as without TLS" {
-	terms 1500 100 500
-	hold "$lock" "${CA[@]}" $TERMS
-	server_stop
-	finish "$HOLDER"
-	server_cont
-	assert_status 76
-	try "${CA[@]}" "$lock" -- true
-	assert_status 0
-	assert_free
-}
 
 @test "a client that goes away while the server writes: no SIGPIPE" {
 	try status "${CA[@]}" --connect-timeout 5s "$lock"

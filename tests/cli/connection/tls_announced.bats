@@ -87,9 +87,3 @@ refused() {
 	node_shows b elsewhere
 	runs --sni db2.example
 }
-
-@test "the master of a Sentinel may have a certificate for the URL's host name, or for its own address" {
-	runs -u "$SENTINEL"
-	node_shows m address
-	runs -u "$SENTINEL"
-}

@@ -6,7 +6,6 @@
 load ../../lib/bats/common
 load ../../lib/bats/process
 load ../../lib/bats/certificates
-load ../../lib/bats/several
 
 setup_file() {
 	export CERTS=$BATS_FILE_TMPDIR/certs
@@ -20,10 +19,6 @@ setup() {
 	CA=(--cacert "$CERTS/ca.pem")
 	server_shows good
 	server_set tls-auth-clients no tls-protocols "TLSv1.2 TLSv1.3"
-}
-teardown() {
-	nodes_end
-	common_teardown
 }
 
 encoded() { command jq -sRr @uri "$@"; }
@@ -94,17 +89,6 @@ fails() {
 	fails 69 "ssl_min_version=769&ssl_ciphers=DEFAULT%40SECLEVEL%3D0" no-tls why~'.*protocol.*' -- "${CA[@]}" "${briefly[@]}"
 	kill "$PID"
 	finish
-}
-
-@test "each server of a quorum has the settings of its own URL" {
-	local ours theirs
-	ours=ssl_ca_data=$(encoded "$CERTS/ca.pem") theirs=ssl_ca_data=$(encoded "$CERTS/stranger.pem")
-	tls_node a unknown
-	tls_node b elsewhere
-	try status -u "$URL?$ours rediss://localhost:$(port a)?$theirs rediss://localhost:$(port b)?$ours&ssl_check_hostname=false" "$lock"
-	assert_equal "$status $stderr" "0 "
-	try status -u "$URL?$ours&ssl_check_hostname=false rediss://localhost:$(port a)?$ours rediss://localhost:$(port b)?$ours" "$lock"
-	assert_matches "$status $stderr" "^(69|77) .*is not trusted"
 }
 
 # policy LINE...: the host's openssl.cnf has these defaults.

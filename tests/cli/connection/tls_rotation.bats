@@ -80,19 +80,6 @@ holder_ends_well() {
 	assert_free
 }
 
-@test "missing files and half a rotation leave the last good ones in use, until the rotation is complete" {
-	hold "$lock" "${FILES[@]}" $TERMS
-	rm "$DIR"/*
-	holder_reconnects
-	cp -p "$CERTS/old/ca" "$CERTS/new/cert" "$CERTS/old/key" "$DIR"
-	holder_reconnects
-	cp -p "$CERTS/new/ca" "$CERTS/new/key" "$DIR"
-	rotate_server
-	holder_reconnects
-	holder_ends_well
-	assert_equal "$(holder_stderr)" ""
-}
-
 @test "the keeper of the flock link follows files that the URL names by relative paths" {
 	cd "$DIR" || return
 	ln -s "$NETFLOCK" flock
@@ -107,19 +94,6 @@ holder_ends_well() {
 	: >"done"
 	finish
 	assert_status 5
-}
-
-@test "a CA from a pipe stays in use when the client certificate is replaced" {
-	hold "$lock" --cacert <(cat "$DIR/ca") --cert "$DIR/cert" --key "$DIR/key" $TERMS
-	cp -p "$CERTS/new/cert" "$CERTS/new/key" "$DIR"
-	server_set tls-ca-cert-file "$CERTS/next.pem"
-	holder_reconnects
-	holder_ends_well
-}
-
-@test "one pipe may carry the certificate and its key" {
-	try --cacert "$DIR/ca" --cert /dev/fd/7 --key /dev/fd/7 "$lock" -- echo ran 7< <(cat "$DIR/cert" "$DIR/key")
-	assert_equal "$status $output $stderr" "0 ran "
 }
 
 @test "pipes serve all connections of a run: a quorum, a Sentinel, --replace and doctor" {

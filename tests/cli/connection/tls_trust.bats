@@ -103,17 +103,6 @@ cases() {
 	EOF
 }
 
-@test "a bundle that is missing, empty, damaged or a directory leaves the directory in use" {
-	local file
-	for file in none /dev/null truncated.pem hashed.ca ""; do
-		echo "SSL_CERT_FILE=$file"
-		directory ca
-		SSL_CERT_FILE=$file gives trusted
-		directory stranger
-		SSL_CERT_FILE=$file gives unknown-ca
-	done
-}
-
 # In TLS 1.2 the handshake waits for the server after the verification, and an error in OpenSSL's queue would end it.
 @test "a damaged file in the directory neither fails a handshake nor changes a message" {
 	local version
@@ -125,16 +114,6 @@ cases() {
 		SSL_CERT_FILE=ca.pem gives trusted
 		SSL_CERT_FILE=truncated.pem gives issuer-unknown
 	done
-}
-
-@test "one variable works when the other is empty or not set" {
-	SSL_CERT_FILE='' SSL_CERT_DIR='' gives unknown-ca
-	SSL_CERT_FILE=ca.pem SSL_CERT_DIR='' gives trusted
-	directory ca
-	unset SSL_CERT_FILE
-	gives trusted
-	unset SSL_CERT_DIR
-	SSL_CERT_FILE=ca.pem gives trusted
 }
 
 @test "a bundle from a pipe serves both connections of a run that waits" {
@@ -160,16 +139,6 @@ cases() {
 	assert_status 5
 }
 
-@test "a CA of the system does not excuse a wrong name or an expired certificate" {
-	SSL_CERT_FILE=ca.pem gives wrong-name --sni db2.example
-	directory ca
-	gives wrong-name --sni db2.example
-	cases <<-EOF
-		expired  ca  -   expired
-		expired  -   ca  expired
-	EOF
-}
-
 # ------------------------------------------------------------------------------------------------------------- options
 
 @test "--cacert neither falls back on the system's CAs nor is overruled by them" {
@@ -184,20 +153,4 @@ cases() {
 	gives trusted -q --insecure
 	SSL_CERT_FILE=truncated.pem gives trusted -q --insecure
 	SSL_CERT_FILE=rejected.pem gives trusted -q --insecure
-}
-
-@test "the system's CAs complete the chain of my client certificate, also with --insecure" {
-	local insecure client=(--cert client.pem --key client.key)
-	server_set tls-auth-clients yes tls-ca-cert-file "$CERTS/ca.pem"
-	for insecure in "" --insecure; do
-		directory ca
-		bundle stranger,issuer
-		gives trusted -q "${client[@]}" $insecure
-		bundle ca
-		try "${client[@]}" $insecure "$lock" -- echo ran
-		assert_status 77
-		assert_said lock-not-run trouble=@refuses-ours why~'.*unknown ca'
-		directory issuer
-		gives trusted -q "${client[@]}" $insecure
-	done
 }

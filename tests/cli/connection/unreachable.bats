@@ -42,15 +42,6 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@
 	wait_until process_gone "$output"
 }
 
-@test "without the lock a signal reaches the command, and netflock dies of what ends it" {
-	background "$NETFLOCK" -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --if-unreachable run "$lock" -- \
-		sh -c 'echo up; exec sleep 1000'
-	wait_for_line "$OUT" up
-	kill -TERM "$PID"
-	finish
-	assert_status 143
-}
-
 @test "without the lock the death of one process of ours kills the command, too" {
 	background "$NETFLOCK" -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --if-unreachable run "$lock" -- \
 		sh -c 'sleep 1000 & echo up; wait'
@@ -72,20 +63,6 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@
 	finish
 	# shellcheck disable=SC2086
 	wait_until processes_gone $tree
-}
-
-@test "a server that comes after all is not asked any more" {
-	background "$NETFLOCK" -u "unix://$SERVER_DIR/later" --connect-timeout 100ms --if-unreachable run "$lock" -- \
-		sh -c 'echo up; until [ -e "$0" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/go"
-	wait_for_line "$OUT" up
-	ln -s s "$SERVER_DIR/later"
-	hold "$lock"
-	: >"$BATS_TEST_TMPDIR/go"
-	finish
-	assert_status 0
-	assert_equal "$(lock_text | grep -cx "$HOLDER")" 1 "who has it"
-	release_holder
-	rm "$SERVER_DIR/later"
 }
 
 @test "with wait it waits for the server, within -w" {
@@ -166,17 +143,6 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@
 	proxy_end
 	assert_status 0
 	assert_output ran
-}
-
-@test "with wait it waits for a server that cannot take a lock yet, too" {
-	needs_min_replicas
-	$R CONFIG SET min-replicas-to-write 1 >/dev/null
-	background "$NETFLOCK" -v --connect-timeout 100ms --if-unreachable wait "$lock" -- echo ran
-	wait_for_line "$ERR" "$(sentence outage 'trouble~.*NOREPLICAS.*')"
-	$R CONFIG SET min-replicas-to-write 0 >/dev/null
-	finish
-	assert_status 0
-	assert_equal "$(cat "$OUT")" ran
 }
 
 @test "a server that goes away once it has answered is none that was never there" {

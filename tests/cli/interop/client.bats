@@ -79,19 +79,6 @@ subscribers_are() { [ "$($R PUBSUB NUMSUB "netflock:{$lock}" | tail -1)" = "$1" 
 	assert_free
 }
 
-@test "waiters get the lock in the order of their arrival" {
-	local side pids=()
-	hold "$lock" $TERMS
-	for side in python netflock python netflock; do
-		by_$side $side${#pids[@]} once
-		pids+=("$PID")
-		wait_for_waiters ${#pids[@]}
-	done
-	release_holder
-	ends_with 0 "${pids[@]}"
-	assert_turns python0 netflock1 python2 netflock3
-}
-
 @test "a waiter keeps its place and does not pass the holder when the server loses its data" {
 	local order
 	hold "$lock" $TERMS

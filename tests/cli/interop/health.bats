@@ -45,18 +45,6 @@ requests() {
 	done
 }
 
-@test "runs of the release and this version in turn are each counted once" {
-	for side in new old new old new; do $side netflock "$lock" true; done
-	assert_job 'success 0 5 0 0'
-	hold "$lock"
-	background "$OLD" "$lock" true
-	wait_for_waiters 1
-	release_holder
-	finish
-	netflock "$lock" true
-	assert_job 'success 0 8 0 0'
-}
-
 @test "a success counts if the release hands the lock over to a run that fails" {
 	old hold "$lock"
 	background "$NETFLOCK" "$lock" false

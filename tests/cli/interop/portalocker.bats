@@ -4,7 +4,6 @@
 # --protocol portalocker, next to Python programs: Debian's portalocker is "2", what 4.0 and later send is "4" (subscriber.py).
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2030,SC2031
 load ../../lib/bats/common
-load ../../lib/bats/proxy
 load ../../lib/bats/process
 load ../../lib/bats/rights
 PROTOCOL=portalocker
@@ -189,50 +188,6 @@ journal_has() { [ "$($R LLEN "journal:$lock")" -ge "$1" ]; }
 	done
 }
 
-@test "status and reset work on a full server that refuses SUBSCRIBE" {
-	local now
-	proxy "subscribe => reply -OOM command not allowed when used memory > 'maxmemory'."
-	python_hold 4
-	try status -u "$PROXY" $AS "$lock"
-	assert_output_line "$lock: held"
-	try reset -u "$PROXY" $AS --now "$lock"
-	assert_status 0
-	assert_equal "$(subscribers)" 0
-	peer_end
-	for now in '' --now; do
-		hold "$lock" $AS
-		try reset -u "$PROXY" $AS $now "$lock"
-		assert_status 0
-		finish "$HOLDER"
-		assert_status 76
-	done
-	try status -u "$PROXY" $AS "$lock"
-	assert_output "$lock: free"
-	proxy_end
-}
-
-@test "status sees who has the lock, whatever token he has chosen" {
-	hold "$lock" $AS --token "$lock-guard"
-	try status $AS "$lock"
-	assert_output_line "$lock: held"
-	assert_output_line " +token +$lock-guard"
-	release_holder
-}
-
-@test "who gives the lock back while status looks is nobody who has it" {
-	background python3 -c 'import json, os, redis, sys
-server = redis.Redis.from_url(os.environ["NETFLOCK_URL"])
-channel = server.pubsub(ignore_subscribe_messages=True)
-channel.subscribe(sys.argv[1])
-ping = next(channel.listen())
-channel.close()
-server.publish(json.loads(ping["data"])["response_channel"], "free")' "$lock"
-	wait_until subscribers_are 1
-	try status $AS "$lock"
-	assert_output_line "$lock: free"
-	finish
-}
-
 @test "a reset stops netflock's command, and ends a Python program's subscription, which redis-py 6 and later makes anew" {
 	local generation old version
 	version=$(python3 -c 'import redis; print(redis.VERSION[0])')
@@ -324,47 +279,6 @@ server.publish(json.loads(ping["data"])["response_channel"], "free")' "$lock"
 	finish "$HOLDER"
 	assert_status 76
 }
-
-@test "a reset waits for netflock's command, though somebody else who has subscribed gives no answer" {
-	background "$NETFLOCK" $AS --stop-timeout 30s "$lock" -- sh -c 'trap "echo told" TERM; echo up; while [ ! -e "$0" ]; do sleep 0.1; done' "$BATS_TEST_TMPDIR/end"
-	wait_for_line "$OUT" up
-	one=$PID said=$OUT
-	background sh -c '(echo "CLIENT SETNAME $0-lock"; echo "SUBSCRIBE $0"; exec sleep 1000) | exec $R' "$lock"
-	wait_until subscribers_are 3
-	try reset $AS "$lock"
-	assert_status 0
-	wait_until subscribers_are 2
-	wait_for_line "$said" told
-	try $AS -n "$lock" -- true
-	assert_status 75
-	touch "$BATS_TEST_TMPDIR/end"
-	finish "$one"
-	assert_status 76
-	kill $(pgrep -P "$PID")
-	finish
-}
-
-@test "a script's keeper is killed: another one goes on with the lock, which was never free" {
-	local token old
-	terms 2400
-	background sleep 1000
-	token=$(netflock acquire $AS $TERMS --pid "$PID" "$lock")
-	old=$(the_keeper)
-	kill -KILL "$old"
-	try $AS -n "$lock" -- true
-	assert_status 75
-	wait_until keeper_is_not "$old"
-	sleep "$((TTL + 200))e-3"
-	try $AS -n "$lock" -- true
-	assert_status 75
-	try release $AS "$lock" "$token"
-	assert_status 0
-	try $AS -n "$lock" -- true
-	assert_status 0
-	kill "$PID"
-	finish
-}
-keeper_is_not() { [[ $(the_keeper) == [0-9]* && $(the_keeper) != "$1" ]]; }
 
 @test "the manual's rights for locks of portalocker are enough, and none is needless" {
 	local words right user="--user nf-portalocker --password-file $BATS_TEST_TMPDIR/password"

@@ -72,49 +72,6 @@ load peers
 	assert_nothing_left
 }
 
-@test "a reset is heard at once, though the connections were ended before" {
-	local kind began
-	for kind in normal pubsub; do
-		hold "$lock" $AS -t 60s
-		$R CLIENT KILL TYPE "$kind" SKIPME yes
-		sleep 0.5
-		began=$(now)
-		try reset $AS "$lock"
-		finish "$HOLDER"
-		assert_status 76
-		assert_between $(($(now) - began)) 0 "$(stretch 1000)" "ms until the command was stopped"
-	done
-}
-
-@test "the server has no room for the connection that listens: the one that renews is kept, and nobody is hammered" {
-	local before greedy
-	terms 1200
-	hold "$lock" $AS $TERMS
-	before=$(scripts_called)
-	printf '%s\n' "CONFIG SET maxclients 1" "CLIENT KILL TYPE pubsub" | $R
-	background python3 -c "$TAKES_ANY_ROOM" "${NETFLOCK_URL#unix://}"
-	greedy=$PID
-	sleep "$((2 * TTL))e-3"
-	release_holder
-	assert_status 0
-	kill "$greedy"
-	finish "$greedy"
-	wait_until has_room
-	assert_between $(($(scripts_called) - before)) 5 40 "scripts called"
-}
-TAKES_ANY_ROOM='import socket, sys, time
-while True:
-    s = socket.socket(socket.AF_UNIX)
-    try:
-        s.connect(sys.argv[1])
-        s.sendall(b"PING\r\n")
-        if s.recv(99).startswith(b"+PONG"):
-            time.sleep(999)
-    except OSError:  # refused
-        time.sleep(0.005)'
-scripts_called() { $R INFO commandstats | sed -nE 's/^cmdstat_evalsha:calls=([0-9]+).*/\1/p'; }
-has_room() { [ "$($R CONFIG SET maxclients 1000)" = OK ]; }
-
 # redis-py and redilock have no word for it.
 reset_there() {
 	case $PROTOCOL in

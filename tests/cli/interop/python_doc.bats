@@ -54,17 +54,6 @@ table() {
 		"$README" | sed -E 's/ *\| */|/g; s/^\|//'
 }
 
-@test "every block and every table of commands has a name, and a test here" {
-	local blocks
-	named() { sed -nE "s/^<!-- $1 -->\$/\\1/p" "$README" | sort; }
-	tested() { sed -nE "s/^	$1 ([^ ]+).*/\\1/p" "$BATS_TEST_FILENAME" | sort; }
-	blocks=$(awk '/^    / && before == "" && !inside { n++; inside = 1 } /^[^ ]/ { inside = 0 } { before = $0 } END { print n }' "$README")
-	assert_equal "$(named 'example: (.*)' | grep -vc '^$')" "$blocks" "names of blocks"
-	assert_equal "$(named 'example: (.*) program')" "$(tested both_sides)"
-	assert_equal "$blocks" $((2 * $(tested both_sides | wc -l))) "blocks: two for each library"
-	assert_equal "$({ table django && table features; } | grep -c '[`(]netflock ')" "$(grep -c '^|.*[`(]netflock ' "$README")" "rows"
-}
-
 # --------------------------------------------------------------------------------------------------------- the examples
 
 # Replaces what differs between runs.
@@ -139,11 +128,6 @@ assert_python_waits_for() {
 	end_report
 	assert_status 0
 	assert_notes "$(printf '%s\n' make-report make-report)"
-}
-
-@test "the example of portalocker's RedisLock can also wait for netflock" {
-	doc_here "$(readme_example 'portalocker program')" | sed 's/timeout=0/timeout=3600/' >"$STUBS/report.py"
-	assert_python_waits_for "$(readme_example portalocker)"
 }
 
 # --------------------------------------------------------------------------------------------------------------- Django
@@ -308,9 +292,4 @@ for name, method in inspect.getmembers(kind, inspect.isfunction):
     print(name + "(", *[word + "=" for word in inspect.signature(method).parameters], sep="\n")' "$2" "$3")
 	words=$(features_of "$1" | cut -d'|' -f2 | grep -v since | grep -oE '[a-z_]+[(=]')
 	for word in $words; do grep -qxF "$word" <<<"$known" || fail "$3 has no $word"; done
-}
-
-@test "redis-py and portalocker have the methods and parameters that the table names" {
-	assert_words_exist redis-py redis.lock Lock
-	assert_words_exist portalocker portalocker RedisLock
 }

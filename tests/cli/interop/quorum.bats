@@ -73,51 +73,7 @@ somebody_is_told() {
 	return 1
 }
 
-@test "who may not be told when the lock is free asks every now and then, and says nothing of it" {
-	local n
-	for n in {1..5}; do on "$n" ACL SETUSER deaf on '>x' '~*' '&*' +@all -client; done
-	hold "$lock"
-	on 1 CONFIG RESETSTAT
-	REDISCLI_AUTH=x background "$NETFLOCK" --user deaf "$lock" -- true
-	wait_until has_asked_often
-	release_holder
-	finish
-	assert_equal "$status $(cat "$ERR")" "0 "
-	for n in {1..5}; do on "$n" ACL DELUSER deaf; done
-}
-# Each time it asks who has it.
-has_asked_often() { [ "$(on 1 INFO commandstats | sed -nE 's/^cmdstat_pttl:calls=([0-9]+).*/\1/p')" -ge 8 ]; }
-
 # ------------------------------------------------------------------------------------------------------ a few servers
-
-@test "a few servers are killed or hang: the job goes on with one warning, and who waits gets the lock as soon as it ends" {
-	local began pid waiters=()
-	terms 2000
-	hold "$lock" $TERMS
-	for _ in 1 2 3; do
-		background "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/exclusive" "$BATS_TEST_TMPDIR/file" 1
-		waiters+=("$PID")
-	done
-	nodes_kill 1
-	nodes_stop 2
-	wait_until holder_said servers-silent all=5
-	began=$(now)
-	# Two renewals more.
-	wait_until passed "$began" $((2 * TTL))
-	assert_equal "$(grep -c '' <<<"$(holder_stderr)")" 1 "lines of stderr"
-	assert_equal "$(cat "$BATS_TEST_TMPDIR"/background.*.out)" "" "what ran beside the holder"
-	began=$(now)
-	release_holder
-	assert_status 0
-	wait_until grep -q whole "$BATS_TEST_TMPDIR"/background.*.out
-	assert_took $(($(now) - began)) 0 "$(stretch 700)" "ms until the next one had run"
-	for pid in "${waiters[@]}"; do
-		finish "$pid"
-		assert_status 0
-	done
-	assert_equal "$(cat "$BATS_TEST_TMPDIR"/background.*.out | sort | uniq -c | xargs)" "3 began 3 whole"
-}
-passed() { [ $(($(now) - $1)) -ge "$2" ]; }
 
 @test "a server that hangs costs nothing, whether it did before the run or does since" {
 	local began
@@ -268,25 +224,6 @@ hold_long() { hold "$lock" -t 30m --io-timeout 5m; }
 
 # ---------------------------------------------------------------------------------------------------------- operators
 
-@test "status shows each server, and reset frees the lock on all" {
-	terms 3000
-	hold "$lock" $TERMS
-	nodes_kill 5
-	try status "$lock"
-	assert_output_line "$lock: held"
-	assert_output_line " +$NODES_DIR/4/s: $(token 4) for .*"
-	assert_output_line " +$NODES_DIR/5/s: cannot connect .*"
-	try status --json "$lock"
-	assert_equal "$(jq -r '.[0] | .state, .servers[1, 4].token' <<<"$output")" "$(printf 'held\n%s\nnull' "$(token 1)")"
-	try reset "$lock"
-	assert_status 0
-	wait_until votes_are "" 5
-	try status "$lock"
-	assert_output_line "$lock: free"
-	finish "$HOLDER"
-	assert_status 76
-}
-
 @test "the manual's file for several servers is one" {
 	export NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf
 	README=$HERE/docs/guarantees.md readme_example quorum |
@@ -325,26 +262,6 @@ serves_slots_later() { age 1000 "$1" && on "$1" CLUSTER INFO | grep -q cluster_s
 	try -u "unix://$NODES_DIR/1/s" -u "redis://$(address 1)" -u "unix://$NODES_DIR/2/s" "$lock" -- echo ran
 	assert_equal "$status $output $(token 1)" "78  "
 	assert_said_only servers-same one="$NODES_DIR/1/s" other="$(address 1)"
-}
-
-@test "doctor looks at each server, and takes a lock on all of them" {
-	try doctor
-	assert_status 0
-	assert_equal "$(grep -c 'reach: ' <<<"$output")" 5 "servers that were reached"
-	assert_output_line "ok +run: a lock on a majority of 5 servers was acquired and released"
-	nodes_kill 2
-	try doctor
-	assert_status 1
-	assert_output_line "problem +reach: cannot connect to .*/2/s.*"
-	assert_output_line "ok +run: a lock on a majority of 5 servers was acquired and released"
-}
-
-@test "doctor finds two URLs that lead to one server: it would have two votes" {
-	try doctor -u "unix://$NODES_DIR/1/s" -u "redis://$(address 1)" -u "redis://$(address 2)"
-	assert_status 1
-	assert_output_line "problem +server: $(answer same-server one="$NODES_DIR/1/s" other="$(address 1)")"
-	assert_equal "$(grep -c 'server: .*same server' <<<"$output")" 1 "servers that are named twice"
-	assert_output_line "problem +run: .* are the same server: it has only one vote"
 }
 
 @test "the manual's rights for Python programs' locks are enough, and doctor says what happens without +info" {

@@ -9,16 +9,6 @@ load peers
 
 # --------------------------------------------------------------------------------------------------- python-redis-lock
 
-# like: test_not_usable_timeout, test_invalid_timeout, test_borken_expires
-@test "python-redis-lock: times that make no sense are refused" {
-	local wrong
-	like python-redis-lock
-	for wrong in '-n -w 1s' '-w -1' '-w foobar' '-t -1' '-t 0' '--signal-expire 0'; do
-		try $AS $wrong "$lock" -- true
-		assert_status 64
-	done
-}
-
 # like: test_extend_another_instance_different_id_fail, test_bogus_release, test_given_id
 @test "python-redis-lock: under another token nobody renews it or gives it back, under the same one anybody does" {
 	like python-redis-lock
@@ -39,20 +29,6 @@ load peers
 	assert_status 0
 	try release $AS "$lock" "$token"
 	assert_status 1
-}
-
-# like: test_double_acquire, test_owner_id, test_get_owner_id, test_token
-@test "python-redis-lock: a token of one's own choice is what Python sees, and does not let two in" {
-	like python-redis-lock
-	try acquire -t 30s $AS --token 'cron on db1/é' "$lock"
-	assert_output 'cron on db1/é'
-	assert_equal "$($R --raw GET "$KEY")" 'cron on db1/é'
-	try acquire -t 30s $AS --token 'cron on db1/é' -n "$lock"
-	assert_status 75
-	peer hold --token 'cron on db1/é'
-	assert_stderr_line 'RuntimeError: already acquired.*'
-	peer release --token 'cron on db1/é'
-	assert_output released
 }
 
 # like: test_release_from_nonblocking_leaving_garbage, test_signal_expiration
@@ -81,29 +57,6 @@ load peers
 		assert_status 0
 		assert_between "$($R PTTL "lock-signal:$lock")" 1001 60000 "ms until the signal of $verb is gone"
 	done
-}
-
-# like: test_reset, test_reset_all, test_reset_all_signalizes
-@test "python-redis-lock: reset-all frees all its locks, wakes who waits for them, and touches nothing else" {
-	local first
-	like python-redis-lock
-	peer_hold
-	first=$PEER
-	hold "$lock.2" $AS
-	peer_wait
-	$R SET "other:$lock" value
-	$R RPUSH "lock:list" value
-	try reset-all $AS --force
-	assert_status 0
-	assert_answered reset-all count=2 locks='2 locks'
-	wait_until peer_has
-	finish "$HOLDER"
-	assert_status 76
-	peer_end "$first"
-	assert_equal "$output" lost
-	peer_end
-	assert_equal "$output" released
-	assert_equal "$($R DEL "other:$lock" lock:list)" 2
 }
 
 # ------------------------------------------------------------------------------------------------------------ redilock

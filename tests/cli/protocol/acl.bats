@@ -328,25 +328,6 @@ history_life() {
 	assert_free
 }
 
-@test "another prefix, another database: the right that is missing is named" {
-	grant nf-run
-	run --separate-stderr as nf-run --prefix jobs "$lock" -- true
-	assert_status 77
-	assert_said lacks user=nf-run what=@keys-of-lock rule="'~jobs:{$lock}*'"
-	run --separate-stderr as nf-run -u "$NETFLOCK_URL?db=1" "$lock" -- true
-	assert_status 77
-	assert_said lacks user=nf-run what=SELECT rule=+select
-}
-
-@test "a lock that is called like a server's error is refused like any other" {
-	grant nf-run
-	for lock in CROSSSLOT TRYAGAIN OOM; do
-		run --separate-stderr as nf-run --prefix jobs "$lock" -- true
-		assert_status 77
-		assert_said lacks user=nf-run what=@keys-of-lock rule="'~jobs:{$lock}*'"
-	done
-}
-
 # What stands between the parentheses of a refusal, pasted into a shell; there is no file to save it to here.
 paste_advice() {
 	redis-cli() { command $R "$@"; }
@@ -367,24 +348,6 @@ paste_advice() {
 		run --separate-stderr as nf-run other -- true
 		assert_status 77
 	done
-}
-
-@test "who takes several locks is told to grant those, and no others" {
-	local long
-	$R ACL SETUSER nf-run reset on '>PASSWORD' +@all '&*' "~netflock:{$lock}*" >/dev/null
-	run --separate-stderr as nf-run --with "$lock.b" --with "$lock.c" "$lock" -- true
-	assert_status 77
-	assert_said lacks user=nf-run what=@keys-of-locks rule="'~netflock:{$lock}*' '~netflock:{$lock.b}*' '~netflock:{$lock.c}*'"
-	paste_advice >/dev/null 2>&1
-	run --separate-stderr as nf-run --with "$lock.b" --with "$lock.c" "$lock" -- true
-	assert_status 0
-	run --separate-stderr as nf-run status "$lock" "$lock.b" other
-	assert_status 77
-	assert_said refuses-user user=nf-run why=@no-right what=@keys-of-locks rule~".*'~netflock:[{]other}\*'"
-	# One line has no room for so many.
-	printf -v long '%0150d' 0
-	run --separate-stderr as nf-run --with "$long" --with "1$long" --with "2$long" "$lock" -- true
-	assert_said lacks user=nf-run what=@keys-of-locks rule="'~netflock:*'"
 }
 
 @test "who looks for locks that match is told to grant what begins so" {

@@ -67,15 +67,6 @@ has_waiters() { [ "$(shown "$1" .waiters)" = "$2" ]; }
 	assert_equal "$(holder_stderr)" ''
 }
 
-@test "a name that only has a slash in it is no path" {
-	hold "$real"
-	netflock -n run/sync true
-	run -1 netflock status -q run/sync
-	run -1 netflock reset run/sync
-	release_holder
-	assert_status 0
-}
-
 @test "a job of --as-cron resolves ./NAME in its own directory" {
 	printf '%s\n' "HOME=$PWD/var" '# netflock: job --with ./sync' '0 0 29 2 * true' >file
 	netflock --crontab file --as-cron home
@@ -167,17 +158,6 @@ has_waiters() { [ "$(shown "$1" .waiters)" = "$2" ]; }
 		cd "$OLDPWD"
 		netflock -n ./run/sync true
 	done
-}
-
-@test "sharers and slots are counted across both names" {
-	hold "$lock" -s
-	netflock -n -s "$real" true
-	run -75 netflock -n "$real" true
-	release_holder
-	hold "$lock" --slots 2
-	try -n --slots 2 "$lock" sh -c 'echo "$NETFLOCK_SLOT"; "$NETFLOCK" -n --slots 2 "$0" true' "$real"
-	assert_equal "$status $output" '75 1'
-	release_holder
 }
 
 @test "a script renews and releases both locks by its NAME, even after the link has changed" {

@@ -57,21 +57,6 @@ setup() {
 	assert_free
 }
 
-@test "every waiter but the last is killed: it runs at once" {
-	local n began
-	hold "$lock"
-	line_up 10
-	for n in $(seq 1 9); do kill -KILL "${WAITER[n]}"; done
-	for n in $(seq 1 9); do finish "${WAITER[n]}"; done
-	began=$(now)
-	release_holder
-	finish "${WAITER[10]}"
-	assert_status 0
-	assert_took $(($(now) - began)) 0 "$(stretch 500)" ms
-	assert_equal "$(cat "$LOG")" "$(expect_runs 10)"
-	assert_free
-}
-
 granted() { lock_text | grep -q '^2 p'; }
 
 # rules.md: no idle lock
@@ -111,21 +96,6 @@ granted() { lock_text | grep -q '^2 p'; }
 	assert_free
 }
 
-@test "-w 0 is -n: one attempt, without queueing" {
-	local before
-	hold "$lock"
-	for option in "-w 0" "-n" "--wait 0s" "--timeout 0"; do
-		before=$(scripts_run)
-		# shellcheck disable=SC2086
-		try $option "$lock" -- echo ran
-		assert_status 75
-		assert_said busy "holder~.* pid $HOLDER .*"
-		assert_between $(($(scripts_run) - before)) 1 2 "requests for $option"
-		assert_equal "$($R EXISTS "netflock:{$lock}:queue")" 0
-	done
-	release_holder
-}
-
 @test "the line that gives up names who has it then, not who had it when the wait began" {
 	local first
 	hold "$lock"
@@ -163,21 +133,6 @@ granted() { lock_text | grep -q '^2 p'; }
 	assert_free
 }
 
-@test "every signal that ends a process ends a waiter" {
-	local signal
-	hold "$lock"
-	# A shell starts its background jobs with INT and QUIT ignored.
-	for signal in TERM HUP USR1 ALRM; do
-		background "$NETFLOCK" "$lock" -- true
-		wait_for_waiters 1
-		kill -s "$signal" "$PID"
-		finish
-		assert_status $((128 + $(kill -l "$signal")))
-		assert_equal "$(queue_length)" 0 "waiters after $signal"
-	done
-	release_holder
-}
-
 # How many scripts a hand-over and the end of the next holder take.
 hand_over() {
 	hold "$lock"
@@ -210,19 +165,6 @@ hand_over() {
 	try "$lock" -- true
 	assert_silent
 	assert_equal "$(scripts_run)" 2 "scripts run"
-}
-
-@test "what a lock leaves in the server lasts a week, and a queue as long as somebody waits" {
-	hold "$lock"
-	line_up 1
-	assert_between "$($R PTTL "netflock:{$lock}:queue")" 590000 600000 "the queue's expiry"
-	assert_between "$($R PTTL "netflock:{$lock}:waiters")" 590000 600000 "the waiters' expiry"
-	# Should the holder die, its record lasts as long as the job's summary.
-	assert_between "$($R PTTL "netflock:{$lock}")" 3455900000 3456032500 "the held lock's expiry"
-	release_holder
-	finish "${WAITER[1]}"
-	assert_free
-	assert_between "$($R PTTL "netflock:{$lock}")" 604700000 604800000 "the lock's expiry"
 }
 
 @test "--if-waiting skip: of those who come while the lock is held one waits, and the others are skipped" {

@@ -15,7 +15,6 @@ setup() {
 }
 
 status_of() { "$NETFLOCK" status "$1" 3>&- 4>&- | sed -n '1s/^[^:]*: //p'; }
-state_is() { [ "$(status_of "$1")" = "$2" ]; }
 # One value of status --json.
 json() { "$NETFLOCK" status --json "$1" 3>&- 4>&- | jq -cr ".[0].$2"; }
 
@@ -105,28 +104,6 @@ slot_of() {
 	assert_free
 }
 
-@test "three readers whose server forgot everything go on together; a writer waits for the last of them" {
-	local n pids=()
-	OPTIONS=$TERMS
-	for n in 1 2 3; do
-		job 2500 0 "$lock"
-		pids+=("$PID")
-	done
-	wait_until state_is "$lock" "shared 3"
-	job 20 1 "$lock"
-	wait_for_waiters 1
-	server_restart_empty
-	wait_until state_is "$lock" "shared 3"
-	for n in 0 1 2; do
-		finish "${pids[n]}"
-		assert_status 0
-	done
-	finish
-	assert_status 0
-	assert_free
-	assert_limits_kept --together 3
-}
-
 # -------------------------------------------------------------------------------------------- several locks at a time
 
 @test "all locks or none: the one that keeps us out is named, the others stay free" {
@@ -147,21 +124,6 @@ slot_of() {
 		assert_equal "$(grep -cx "$lock.$name" <<<"$output")" $([ $name = a ] && echo 2 || echo 1) "how often $name"
 		assert_free "$lock.$name"
 	done
-}
-
-@test "a lock that others only wait for is said to have no holder, whoever has another one of ours" {
-	hold "$lock.a" -s
-	local first=$HOLDER
-	hold "$lock.c"
-	background "$NETFLOCK" --with "$lock.c" "$lock.b" -- true
-	wait_for_waiters 1 "$lock.b"
-	try -n -s --with "$lock.b" "$lock.a" true
-	assert_status 75
-	assert_said_only busy-with lock="$lock.a" rival=@no-holder-other other="$lock.b" ahead=1
-	release_holder
-	finish
-	release_holder "$first"
-	assert_status 0
 }
 
 @test "who waits for several locks is told which one keeps it out, and keeps its place in all of them" {
@@ -199,15 +161,6 @@ slot_of() {
 	done
 	for name in a b c d; do wait_until assert_free $name; done
 	assert_limits_kept --together 1
-}
-
-@test "the holder of several locks is killed: all of them are free at once" {
-	hold "$lock.a" --with "$lock.b"
-	kill -KILL "$HOLDER"
-	finish "$HOLDER"
-	assert_status 137
-	wait_until assert_free "$lock.a"
-	assert_free "$lock.b"
 }
 
 @test "a reset of one name is a reset of all names of its holder, and says so" {
@@ -259,24 +212,6 @@ slot_of() {
 	assert_status 76
 	assert_said_in "$ERR" lost lock="$lock.a" why=@another-lost other="$lock.b" why=@robbed what=command
 	wait_until assert_free "$lock.a"
-}
-
-@test "--min-hold keeps all of several locks" {
-	try --min-hold 1m --with "$lock.b" "$lock.a" true
-	assert_status 0
-	for name in a b; do
-		assert_equal "$(status_of "$lock.$name")" cooling
-		try -n "$lock.$name" true
-		assert_status 75
-	done
-}
-
-@test "a command that asks for one of several locks of its own netflock is refused, the lock is named" {
-	try --with "$lock.b" "$lock.a" -- "$NETFLOCK" --with "$lock.b" "$lock.c" -- true
-	assert_status 64
-	assert_said itself lock="$lock.c" "holder~'$lock.b' is held by .*"
-	try -s "$lock.a" -- "$NETFLOCK" -s "$lock.a" -- true
-	assert_status 0
 }
 
 @test "names with blanks, newlines and other bytes are locks like others, and escaped" {

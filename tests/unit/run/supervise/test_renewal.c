@@ -28,8 +28,8 @@
 #define TERM_MS 24398
 #define END_MS 29698
 #define REPLIES 8
-#define FIRST "listen 75, renew 75" /* the requests, unless a row has others \
-				     */
+/* The requests, unless a row has others. */
+#define FIRST "listen 75, renew 75"
 
 struct answer {
 	enum result result;

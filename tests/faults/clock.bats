@@ -15,6 +15,10 @@ setup() {
 }
 renewing() { [ -n "$($R PUBSUB CHANNELS 'netflock:*')" ]; }
 lock_is_stopping() { [[ $(lock_text) =~ ^2\ r\ [0-9]+\ [0-9]+\ 1\  ]]; }
+beat() {
+	background "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/beat" -t "$BEATS"
+	wait_for_file "$BEATS"
+}
 
 @test "the server's clock jumps past the lease, and nobody else wants the lock: it is kept" {
 	hold "$lock" $TERMS
@@ -45,6 +49,25 @@ lock_is_stopping() { [[ $(lock_text) =~ ^2\ r\ [0-9]+\ [0-9]+\ 1\  ]]; }
 	finish "$job"
 	assert_status 76
 	step 0
+}
+
+@test "the server's clock jumps past the lease, and somebody else comes: nobody overlaps by more than a renewal" {
+	local tree
+	beat
+	wait_until renewing
+	# It must not renew before the next one has come.
+	tree=$(process_tree "$PID")
+	kill -STOP $tree
+	step 61000
+	try -n "$lock" -- true
+	assert_status 0
+	kill -CONT $tree
+	finish
+	assert_status 76
+	assert_equal "$(times_said "$ERR" lost)" 1 "times said"
+	step 0
+	try "$lock" -- true
+	assert_status 0
 }
 
 @test "the server's clock runs ahead within the lease: a warning, and the lock is kept" {

@@ -72,6 +72,20 @@ stops() { # FORM KIND STATUS [SCRIPT]
 	assert_matches "$(netflock history "$lock")" ' 124 '
 }
 
+# bats test_tags=long
+@test "the job is dead before its lease ends, in each form" {
+	local form
+	for form in command script descriptor link; do
+		start_job $form 'step -k; true'
+		hang
+		cause outage
+		wait_until has_stopped_working
+		assert_between "$(last_beat beats)" "$DUE" $((LEASE_END + $(stall_ms))) "$form: the last beat, in ms"
+		server_cont
+		assert_frees_with 76
+	done
+}
+
 @test "a step that the keeper has never seen is killed too, but not a script's daemon" {
 	mkfifo go
 	start_job script 'setsid -f sh -c "echo \$\$ >daemon; exec sleep 600"

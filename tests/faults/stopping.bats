@@ -25,6 +25,19 @@ suspendable() {
 	background env LD_PRELOAD="$TOOLS/bootshim.so" "$NETFLOCK" "$@"
 }
 
+@test "a host that was suspended for less than the lease: nothing happens" {
+	terms 6000
+	suspendable $TERMS "$lock" -- env -u LD_PRELOAD sh -c 'until [ -e "$0" ]; do sleep 0.02; done' "$UP"
+	wait_until held
+	wait_for_renewal # the next request is seconds away
+	suspend $((TTL / 3))
+	wait_for_renewal
+	: >"$UP"
+	finish
+	assert_status 0
+	assert_equal "$(cat "$ERR")" ""
+}
+
 @test "a host that was suspended for longer than the lease: on waking up the command is killed first, 76" {
 	suspendable "$lock" -- env -u LD_PRELOAD "$TOOLS/beat" -t "$BEATS"
 	wait_until beats "$BEATS"
@@ -110,6 +123,19 @@ suspendable() {
 	assert_said_only lock-not-run trouble=@late-to-start command=echo
 }
 
+@test "the keeper dawdles before the start for longer than the lease: 69, nothing is started, and a script is left alone" {
+	local way
+	# Each process counts its calls anew: what is delayed is the last one before the start.
+	terms 1500
+	for way in "2 run $TERMS $lock -- echo ran" "1 acquire $TERMS --pid $$ $lock"; do
+		run --separate-stderr strace -f -qq -o /dev/null -e trace=signalfd4 \
+			-e "inject=signalfd4:delay_exit=$((TTL * 1334)):when=${way%% *}" "$NETFLOCK" ${way#* } 3>&- 4>&-
+		assert_status 69
+		assert_output ""
+		netflock "$lock" -- true # it was given back, or ran out
+	done
+}
+
 @test "a keeper that is killed before the start: nothing is started, and that is said" {
 	slow_start
 	background "${SLOW[@]}" "$NETFLOCK" "$lock" -- echo ran
@@ -162,6 +188,31 @@ time.sleep(100)' "$1"
 	kill "$DEBUGGER"
 	assert_between $((end - $(last_beat "$BEATS"))) $((0 - $(stall_ms))) "$TTL" "ms from the last beat to the lease's end"
 	wait_until assert_free 2>/dev/null
+}
+
+@test "a keeper that stalls while it kills: the front finishes that before the lease ends, and the loss is said once" {
+	needs_ptrace
+	local keeper tree tracer
+	terms 6000 200
+	background "$NETFLOCK" $TERMS "$lock" -- sh -c 'trap "" TERM; "$TOOLS/beat" -t "$0" & wait' "$BEATS"
+	wait_until beats "$BEATS"
+	keeper=$(keeper_of "$PID")
+	tree=$(process_tree "$(command_of)")
+	# Two processes get TERM and CONT, so the fifth signal is the first KILL.
+	strace -qq -o "$BATS_TEST_TMPDIR/trace" -p "$keeper" -e trace=pidfd_send_signal \
+		-e inject=pidfd_send_signal:delay_enter=600000000:when=5 3>&- 4>&- &
+	tracer=$!
+	wait_until is_traced "$keeper"
+	server_stop_under_lease
+	wait_until processes_gone $tree
+	server_cont
+	kill "$tracer" 2>/dev/null || :
+	finish
+	assert_status 76
+	assert_beat_until_lease_end "$BEATS"
+	assert_equal "$(grep -c SIGKILL, "$BATS_TEST_TMPDIR/trace")" 1 "KILLs that the keeper began to send"
+	assert_equal "$(grep -vc 'cannot renew' "$ERR")" 1 "other lines in: $(<"$ERR"); how many"
+	netflock "$lock" true
 }
 
 @test "the server is away until the lease ends: the command is told with TERM before it is killed" {
@@ -267,6 +318,28 @@ end_beat() {
 	end_beat
 	assert_status 76
 	assert_said kept_for_others
+}
+
+@test "a script loses its lock, and a process of it that we may not kill goes on: so does the lock" {
+	terms 3000 100
+	as_user sh -c 'token=$("$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock") || exit; '"$SUDO_BEAT; exit"
+	BEAT=$(keeper_of) # its only child
+	wait_until holder_listens
+	netflock reset -q "$lock"
+	finish
+	assert_status 143
+	assert_kept
+	kill -KILL "$BEAT"
+	wait_until assert_free 2>/dev/null
+}
+
+@test "the front is killed, and a process that we may not kill goes on: so does the lock" {
+	unkillable
+	kill -KILL "$PID"
+	assert_kept
+	end_beat
+	assert_status 137
+	wait_until process_gone "$KEEPER"
 }
 
 @test "the keeper is killed, and a process that we may not kill goes on: the front keeps the lock" {

@@ -164,6 +164,16 @@ assert_monitors() {
 	assert_monitors 1 3 31 ''
 }
 
+@test "check and ping: an outage of the server causes a mail, and no ping" {
+	local down=unix://$BATS_TEST_TMPDIR/down
+	stub curl
+	NETFLOCK_URL=$down cron_at 0 0 0 "$(step_of check | sed 's/status/& --connect-timeout 100ms/')"
+	assert_stderr_matches 'cannot connect'
+	NETFLOCK_URL=$down cron_at 0 0 0 "$(step_of ping | sed 's/status/& --connect-timeout 100ms/')"
+	assert_status 69
+	assert_ran
+}
+
 @test "a failure is read, and a rerun or a further attempt repairs it" {
 	use_shop
 	dump_fails
@@ -259,4 +269,15 @@ install_moved_file() { install_file "$(upgrade_step moved-file | every_minute)";
 	assert_equal "$(xargs <minutes)" '1 2 3 4 5'
 	succeeds 'netflock status --check'
 	assert_equal "$(netflock status --all --names)" shop/nightly
+}
+
+@test "moving to --crontab: the job runs twice if the file comes before the pause, or the old job is retired too early" {
+	before_the_move
+	install_moved_file
+	old_line 2
+	new_line 2
+	succeeds "$(upgrade_step moved-pause; upgrade_step moved-retire)"
+	old_line 3
+	new_line 3
+	assert_equal "$(xargs <minutes)" '1 2 2 3 3'
 }

@@ -51,6 +51,24 @@ assert_history() { # ARGUMENTS STATUSES
 	assert_history shop/job '3 0'
 }
 
+@test "a late result does not replace that of a later run" {
+	local row options late later alarm
+	for row in :0:3:job -s:3:0:; do
+		IFS=: read -r options late later alarm <<<"$row"
+		$R FLUSHALL
+		: >"$STARTS"
+		clock 03:15
+		job_with "$options"
+		END=$late end_in_outage
+		await_expiry
+		clock 03:16
+		END=$later pass
+		assert_reported $((late != 0))
+		assert_alarms $alarm
+		assert_equal "$(job .status shop/job)" "$later" "the last status with $row"
+	done
+}
+
 @test "a reset, or another holder within the lease, still fails the run" {
 	job_with ''
 	end_in_outage --with db

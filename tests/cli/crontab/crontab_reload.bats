@@ -156,6 +156,29 @@ moves() { times_said "$ERR" server-changed; }
 	assert_noted 'job 02 03:1'{5,6,8} 'served 02 03:16' 'missed 02 03:17'
 }
 
+@test "a password from the command line or a pipe survives reloads" {
+	reloads() {
+		wait_until has_ended 1
+		conf 'grace = 1h'
+		tick "$1:16" 2
+		conf 'grace = 2h'
+		tick "$1:17" 3
+		run -1 grep -a sesame "/proc/$PID/cmdline"
+		stop
+		run -1 grep 'previous settings' "$ERR"
+	}
+	$R ACL SETUSER cron on '>sesame' '~*' +@all
+	$R ACL SETUSER cron allchannels
+	each_minute
+	conf
+	loop --url "unix://cron:sesame@${NETFLOCK_URL#unix://}"
+	reloads 03
+	assert_equal "$(grep -c 'every user' "$ERR")" 1
+	clock 04:15
+	loop --url "$NETFLOCK_URL" --user cron --password-file <(echo sesame)
+	reloads 04
+}
+
 @test "it follows the settings of TLS" {
 	local CERTS=$PWD port
 	port=$(free_port)

@@ -44,6 +44,18 @@ refuse() {
 	assert_noted 'job 02 03:15'
 }
 
+# bats test_tags=long
+@test "an outage in the midst of an edit loses no due time" {
+	crontab '* * * * * ./note old'
+	quiet_pass
+	cp note other
+	crontab '* * * * * ./other new'
+	clock 03:16
+	refuse enlist 1 22
+	assert_silent_end
+	assert_noted 'old 02 03:15' 'new 02 03:16'
+}
+
 @test "a connect timeout from any source limits a pass" {
 	crontab "$(entry job '* * * * *')"
 	echo 'connect-timeout = 50ms' >conf

@@ -370,6 +370,21 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
+@test "a file that the user may only read, or only write, can be locked" {
+	compare <<-'EOF'
+		: >readable; chmod 400 readable
+		: >writable; chmod 200 writable
+		setpriv --inh-caps -all --bounding-set -dac_override,-dac_read_search sh -c '
+			flock readable flock -n readable true; echo $?
+			exec 9>>writable; flock 9; echo $?; flock -n 8 8>>writable; echo $?'
+		---
+		1
+		0
+		1
+	EOF
+}
+
 @test "a command that a signal ends gives 128 plus its number, and flock itself exits normally" {
 	compare <<-'EOF'
 		ulimit -c 0
@@ -386,6 +401,26 @@ load flock
 		PIPE: 141
 		TERM: 143
 		afterwards: free
+	EOF
+}
+
+# bats test_tags=long
+@test "a signal ends a flock that waits, and its command never runs" {
+	compare <<-'EOF'
+		exec 9>f
+		for name in HUP INT TERM KILL USR1; do
+			flock 9
+			env --default-signal flock f echo ran 9>&- & queued
+			signal $name $!
+			flock -u 9
+			flock f true
+		done
+		---
+		HUP: 129
+		INT: 130
+		TERM: 143
+		KILL: 137
+		USR1: 138
 	EOF
 }
 
@@ -445,5 +480,23 @@ load flock
 		echo $rounds
 		---
 		15
+	EOF
+}
+
+# bats test_tags=long
+@test "a waiter does not get in between when an exclusive lock becomes shared" {
+	compare <<-'EOF'
+		exec 9>f; flock 9
+		flock f echo waiter runs 9>&- & queued
+		try -s 9
+		flock -n f true; echo "exclusive: $?"
+		echo closing
+		exec 9>&-
+		wait # in the inner shell
+		---
+		-s 9: 0
+		exclusive: 1
+		closing
+		waiter runs
 	EOF
 }

@@ -108,6 +108,35 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 	EOF
 }
 
+@test "all paths to a file are one lock, and another file is another lock" {
+	compare_all <<-'EOF'
+		on_each_host sh -c 'mkdir d; : >f; ln -s f link; ln -s .. d/up'
+		exec 9<link; flock 9
+		state absolute "$PWD/f"
+		state dots .//d/../f
+		state "linked directory" d/up/f
+		state "other file" d/f
+		---
+		absolute: exclusive
+		dots: exclusive
+		linked directory: exclusive
+		other file: free
+	EOF
+}
+
+@test "long paths that differ only at the end are different locks" {
+	compare_all <<-'EOF'
+		long=$(printf %0250d/%0250d/%0250d 0 0 0)
+		on_each_host mkdir -p $long
+		exec 9>$long/f; flock 9
+		state same $long/f
+		state different $long/g
+		---
+		same: exclusive
+		different: free
+	EOF
+}
+
 @test "copies of a descriptor share the lock, and a second open does not" {
 	compare_all <<-'EOF'
 		exec 9>f; flock 9

@@ -93,6 +93,27 @@ compare_conflicts() {
 	EOF
 }
 
+@test "no waiter on the same host gets in during an upgrade that the server does not answer" {
+	export FREEZE=$BATS_TEST_TMPDIR/freeze
+	mkdir "$FREEZE"
+	printf '%s\n' 'ttl = 1m' "connect-timeout = $(stretch 500)ms" "io-timeout = $(stretch 500)ms" >"$NETFLOCK_CONFIG"
+	compare theirs ours <<-'EOF' &
+		exec 9>f; flock -s 9
+		/usr/bin/flock f echo waiter runs 9>&- & queued_locally
+		: >"$FREEZE/$$"; await test -e "$FREEZE/done"
+		flock -x 9 2>/dev/null; echo writer runs
+		exec 9>&-; wait
+		---
+		writer runs
+		waiter runs
+	EOF
+	local comparison=$!
+	wait_until has_entries "$FREEZE" 4
+	server_stop
+	: >"$FREEZE/done"
+	wait "$comparison"
+}
+
 @test "a broken configuration" {
 	echo 'unknown = yes' >"$NETFLOCK_CONFIG"
 	compare_careless_scripts
@@ -125,6 +146,20 @@ compare_conflicts() {
 	wait "$comparison"
 }
 has_entries() { [ "$(find "$1" -type f | wc -l)" = "$2" ]; }
+
+@test "a script that began without the server is still excluded when the server is back" {
+	be_impatient
+	compare theirs ours <<-'EOF'
+		(NETFLOCK_URL=unix://$PWD/nobody flock 9 2>/dev/null; exec stay first) 9>f & started
+		try -n f echo ran
+		(flock 9 && echo second runs) 9>f & queued_locally
+		leave first; wait
+		---
+		-n f echo ran: 1
+		first ends
+		second runs
+	EOF
+}
 
 @test "a daemon keeps the lock in each form, until it ends or closes the descriptor" {
 	be_patient
@@ -184,6 +219,28 @@ has_entries() { [ "$(find "$1" -type f | wc -l)" = "$2" ]; }
 		before: exclusive
 		runs after mv f g
 		daemon ends
+	EOF
+}
+
+@test "a release directory is switched while a job runs" {
+	be_patient
+	compare_mixed <<-'EOF'
+		mkdir one two shared; ln -s ../shared/lock one/linked; ln -s ../shared/lock two/linked
+		for file in current/linked current/own; do
+			ln -sfn one current
+			flock $file stay old & started
+			ln -sfn two current
+			state "$file" $file
+			state "in the old release" one/${file#*/}
+			leave old; wait
+		done
+		---
+		current/linked: exclusive
+		in the old release: exclusive
+		old ends
+		current/own: free
+		in the old release: exclusive
+		old ends
 	EOF
 }
 

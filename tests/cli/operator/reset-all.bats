@@ -71,6 +71,26 @@ lock_state() { netflock status --json "$1" | jq -r '.[0].state'; }
 	assert_status 0
 }
 
+# Start reset-all on a terminal and wait for its prompt about one lock.  It is confirmed when FILE exists.  Sets PID and OUT.
+prompt_until() { # FILE
+	background on_terminal "expect:$(answer reset-question locks="1 lock") " 'expect:go' 'send:y\n' -- \
+		bash -c '(until [ -e "$1" ]; do sleep 0.02; done; echo go) & exec "$0" reset-all' "$NETFLOCK" "$1"
+	wait_for_line "$OUT" 'y/N'
+}
+
+@test "a new holder that comes while the question stands keeps the lock, even with the old token" {
+	hold "$lock" --token web1
+	prompt_until "$BATS_TEST_TMPDIR/up"
+	local asking=$PID asked=$OUT
+	release_holder
+	hold "$lock" --token web1
+	: >"$BATS_TEST_TMPDIR/up"
+	finish "$asking"
+	assert_matches "$(<"$asked")" "$(answer reset-but count=0 locks="1 lock" others=1)"
+	release_holder
+	assert_status 0
+}
+
 @test "interrupted: says how far it got, dies of the signal, and can be run again" {
 	put_locks 8000 job
 	background "$NETFLOCK" reset-all --force
@@ -87,4 +107,14 @@ lock_state() { netflock status --json "$1" | jq -r '.[0].state'; }
 	assert_silent
 	assert_equal "$($R EVAL "local n = 0 for _, k in ipairs(redis.call('KEYS', 'netflock:{*')) do
 		if redis.call('GET', k):find('^2 h') then n = n + 1 end end return n" 0)" 0
+}
+
+# bats test_tags=long
+@test "forty thousand locks: none is left out" {
+	put_locks 40000 job
+	# bats keeps so many lines too slowly.
+	local out=$BATS_TEST_TMPDIR/all
+	netflock reset-all --dry-run >"$out"
+	assert_matches "$(tail -1 "$out")" "^$(answer would-reset count=40000 locks="40000 locks")$"
+	assert_equal "$(wc -l <"$out")" 40002
 }

@@ -50,6 +50,25 @@ TOLD_MS=100
 }
 subscribed() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
 
+@test "a reset never overlaps: the next one starts when the old command is dead" {
+	local log=$BATS_TEST_TMPDIR/log
+	background "$NETFLOCK" -k 500ms "$lock" bash -c 'trap "" TERM; : >"$0.up"; end=$((SECONDS + 30))
+		while [ $SECONDS -lt $end ]; do echo "old $EPOCHREALTIME" >>"$0"; sleep 0.02; done' "$log"
+	local old=$PID
+	wait_for_file "$log.up"
+	background netflock "$lock" bash -c 'echo "new $EPOCHREALTIME" >>"$0"' "$log"
+	wait_for_waiters 1
+	wait_until subscribed
+	try reset "$lock"
+	assert_answered_only taken-awaited when=@free-when-ended count=1
+	finish
+	assert_equal "$status" 0
+	assert_matches "$(tail -n 1 "$log")" "^new"
+	finish "$old"
+	assert_equal "$status" 76
+	assert_matches "$(tail -n 1 "$log")" "^new"
+}
+
 # Notes TERM in $HELD.term, and ends when there is $HELD.go: hold_patient [OPTION]...
 hold_patient() {
 	HELD=$BATS_TEST_TMPDIR/held

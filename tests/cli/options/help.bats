@@ -5,6 +5,7 @@
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
 load ../../lib/bats/common
 load ../../lib/bats/examples
+load ../../lib/bats/by_hand
 
 setup() { common_setup && examples_setup && $R FLUSHALL; }
 
@@ -53,4 +54,28 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	lock=import assert_free
 	release_holder
 	assert_status 0
+}
+
+# ends_with STATUS SUBCOMMAND ARG...: it does, and its help has that status.
+ends_with() {
+	try "${@:2}"
+	assert_status "$1"
+	netflock help "$2" | grep -qE "^ +$1  " || fail "help $2 lacks status $1"
+}
+
+@test "the help of each subcommand has the statuses that it ends with" {
+	local words token=0123456789abcdef0123456789abcdef
+	local nowhere=(-u unix:///nonexistent --connect-timeout 50ms) wrong=(-u "unix://nobody:wrong@$SERVER_DIR/s")
+	for words in 'run x true' status 'reset x' 'reset-all --force' 'acquire -t 30s x' {renew,release,held}" x $token" history; do
+		set -- $words
+		ends_with 64 "$1" --no-such-option
+		ends_with 69 "$1" "${nowhere[@]}" "${@:2}"
+		ends_with 77 "$1" "${wrong[@]}" "${@:2}"
+		ends_with 78 "$1" -u http://x "${@:2}"
+	done
+	for words in 'status -q x' 'reset x' {renew,release,held}" x $token" "doctor ${nowhere[*]}" "doctor ${wrong[*]}"; do ends_with 1 $words; done
+	ends_with 0 reset-all --force
+	ends_with 0 acquire --ttl 1h x
+	for words in 'run -n x true' 'acquire -t 30s -n x' 'reset -w 10ms x'; do ends_with 75 $words; done
+	assert_equal "$(netflock help doctor | sed -nE 's/^ +([0-9]+)  .*/\1/p' | xargs)" "0 1 64 70 71 78"
 }

@@ -204,6 +204,14 @@ teardown() {
 	assert_output_line '2026-03-02 03:1.:.. +2026-03-02 03:15:00 .*'
 }
 
+@test "a broken connection neither loses the due time nor uses up an attempt" {
+	proxy 'acquire#1 => forward; close'
+	EXIT=1 fire "$NIGHTLY" -u "$PROXY" --attempts 2
+	assert_equal "$status $(asked acquire)" '1 2'
+	fire "$NIGHTLY" --attempts 2
+	assert_starts '2026-03-02 03:15'{,}
+}
+
 @test "a claim whose connection goes silent is made again on a new one, and runs once" {
 	proxy 'acquire#1 => forward; mute' 'release#1 => close'
 	try -u "$PROXY" --connect-timeout "$(stretch 1200)ms" --schedule @daily -w 1m "$lock" -- echo ran

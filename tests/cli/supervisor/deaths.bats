@@ -94,6 +94,21 @@ below_gone_within() {
 	assert_free
 }
 
+@test "front and keeper stopped beyond the lease: on waking up the command is killed first, 76" {
+	start $TERMS "$lock" sh -c "$TREE"
+	kill -STOP "$FRONT" # first: it would continue the keeper
+	wait_until is_stopped "$FRONT"
+	kill -STOP "$KEEPER"
+	wait_until is_stopped "$KEEPER"
+	netflock "$lock" true # the lease has run out
+	BEGIN=$(now)
+	kill -CONT "$KEEPER"
+	wait_until processes_gone $BELOW
+	assert_between $(($(now) - BEGIN)) 0 "$(stretch 250)"
+	finish "$FRONT"
+	assert_status 76
+}
+
 @test "server paused beyond the lease: the last beat lies before the lease's end, whatever the command does" {
 	local how
 	netflock "$lock" true # on a new server, the first lease counts from before its wait for forgotten holders

@@ -77,6 +77,20 @@ end_others() {
 	assert_status 143
 }
 
+# The process resets the lock as soon as it has detached, so the next survey usually comes too late.  Hence the repetitions.
+DETACH_AND_RESET='setsid sh -c "echo \$\$ >\"$FILE.pid\"; \"$NETFLOCK\" reset -q \"$FILE\"; exec sleep 1000"'
+
+@test "reset stops a step that has detached since the last survey" {
+	for step in "$DETACH_AND_RESET 9>&-" "$DETACH_AND_RESET 9>&- | cat" "echo \$(exec $DETACH_AND_RESET 9>&-)"; do
+		lock_shell -k 200ms
+		wait_for_survey
+		send "$step"
+		finish "$SH"
+		wait_until no_keeper
+		process_gone "$(<"$FILE.pid")" || fail "this runs on without the lock: $step"
+	done
+}
+
 # A daemon detaches a child of its own, and the shell a step.  Then the lease ends, and the keeper gets signal $1.
 detach_and_outlast_lease() {
 	echo >"$FILE.go"

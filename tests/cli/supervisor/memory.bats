@@ -101,6 +101,17 @@ without_memory() {
 @test "a command's renewal: the front kills the job" { without_memory command lock-keeper 71 keeper-without-memory; }
 @test "two keepers of a script: the front kills the job" { without_memory script lock-keeper 137 keeper-without-memory; }
 
+@test "a keeper that has never had memory for a thread: the front kills the job" {
+	short_of_memory lock-keeper
+	launch command "$WORK"
+	start_rival
+	finish "$RIVAL"
+	assert_status 0
+	finish "$JOB"
+	assert_status 71
+	assert_said_in "$JOB_ERR" keeper-without-memory
+}
+
 @test "a keeper at its release: the front releases the lock, and the command's status counts" {
 	short_of_memory lock-keeper
 	background "${SHIM[@]}" "$NETFLOCK" "$lock" sh -c 'exit 3'

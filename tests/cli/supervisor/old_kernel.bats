@@ -131,6 +131,17 @@ go_on_and_get_signal() {
 	assert_lock_is free
 }
 
+# bats test_tags=long
+@test "the sentry does not outlive a front and a keeper that were killed" {
+	local front
+	start_seen sh 'step & wait'
+	read_status_field front "$(the_keeper)" PPid
+	kill -KILL "$front" "$(the_keeper)"
+	wait_until no_sentry
+	! process_gone "$PID" || fail 'the script has ended'
+	kill -KILL -- "-$PID"
+}
+
 # The kernel offers them to root, but not in a container.
 has_process_events() { is_root && grep -qs cn_proc /proc/net/connector && [ "$(readlink /proc/self/ns/pid)" = 'pid:[4026531836]' ]; }
 

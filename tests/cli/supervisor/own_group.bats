@@ -51,6 +51,7 @@ same_with_netflock() {
 	done
 	assert_free
 }
+JOB="sh -c 'echo ready; exec sleep 600'"
 ALL_KEYS=('send:\x03' 'expect:seen INT' 'send:\x1a' 'expect:Stopped.*\n> ' 'send:fg\n' 'expect:seen CONT' foreground:other 'send:\x1c')
 ALL_SEEN='seen INT,Stopped,seen CONT,seen QUIT,seen status 4'
 
@@ -108,4 +109,12 @@ ALL_SEEN='seen INT,Stopped,seen CONT,seen QUIT,seen status 4'
 @test "Ctrl-Z is ignored where no shell could continue the job" {
 	pty 'expect:^ready' 'send:\x1a' 'expect:\^Z' 'send:\x03' 'expect:seen INT' -- env --default-signal "$NETFLOCK" "$lock" ./leader ./counter INT
 	assert_status 4
+}
+
+# bats test_tags=long
+@test "after Ctrl-C, a step's trap finishes before the release" {
+	printf '%s\n' 'trap "sleep 0.6; : >finished" EXIT' 'sleep 0.2' "$JOB" >inner # a survey sees the job first
+	typed "$NETFLOCK $lock setsid -w perl -e 'exec qw(bash inner) unless fork; wait'" 'send:\x03'
+	wait_until no_keeper
+	[ -e finished ] || fail "the trap was cut short"
 }

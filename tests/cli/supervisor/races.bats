@@ -36,6 +36,13 @@ go_on_before_next_survey() {
 	assert_survivors service
 }
 
+@test "a detached step that has started just before a signal to netflock alone keeps the lock" {
+	start_late dash 'setsid idle step; true'
+	unseen go_on step TERM call
+	assert_kept_for step
+	assert_survivors
+}
+
 go_on_and_die() {
 	go_on "$@"
 	shell_ends
@@ -46,6 +53,17 @@ go_on_and_die() {
 		start_late dash 'setsid idle step; true'
 		unseen go_on_and_die step TERM group
 		assert_kept_for step
+		assert_survivors
+	done
+}
+
+# bats test_tags=long
+@test "if only the shell is signalled, a new step keeps the lock, and so does the service of its EXIT trap" {
+	for FORM in "${FORMS[@]}"; do
+		start_late bash 'trap "setsid -f idle service" EXIT; setsid idle step; true'
+		unseen go_on_and_die step TERM shell
+		running service
+		assert_kept_for step service
 		assert_survivors
 	done
 }

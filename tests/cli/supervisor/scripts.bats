@@ -313,6 +313,47 @@ end_idle() {
 	goes_on
 }
 
+# $S.c: nobody can fork while $CROWDED is there; $REFUSED: somebody tried.
+no_room() {
+	cat >"$S.c" <<-'END'
+		#define _GNU_SOURCE
+		#include <dlfcn.h>
+		#include <errno.h>
+		#include <fcntl.h>
+		#include <stdlib.h>
+		#include <unistd.h>
+
+		pid_t
+		fork(void)
+		{
+			if (access(getenv("CROWDED"), F_OK) != 0)
+				return ((pid_t (*)(void))dlsym(RTLD_NEXT, "fork"))();
+			close(open(getenv("REFUSED"), O_CREAT | O_WRONLY, 0600));
+			errno = EAGAIN;
+			return -1;
+		}
+	END
+	export CROWDED="$S.crowded" REFUSED="$S.refused"
+}
+
+@test "a keeper killed when there is no room for another one: there is time until the lease ends" {
+	local victim
+	no_room
+	terms 5000
+	shimmed script "$TERMS" "$STAY"
+	victim=$(the_keeper)
+	: >"$CROWDED"
+	kill -KILL "$victim"
+	wait_for_file "$REFUSED"
+	rm "$CROWDED"
+	wait_until another_keeper "$victim"
+	wait_for_renewal
+	let_go
+	finish
+	assert_status 0
+	wait_until assert_free
+}
+
 @test "--min-hold: kept after the script's end, and after its release" {
 	script '--min-hold 1h' "$STAY"
 	let_go
@@ -350,6 +391,25 @@ end_idle() {
 		wait_until assert_free
 		run --separate-stderr sh -c '"$NETFLOCK" acquire -t 30s '"$pid"' "$lock" >&-' 3>&- 4>&-
 		assert_status 71
+		wait_until assert_free
+	done
+	wait_until none_of_ours
+}
+
+@test "Ctrl-C before the token is printed ends acquire, and the lock is given back" {
+	local pid
+	mkfifo "$BATS_TEST_TMPDIR/pipe"
+	for pid in '' "--pid $$"; do
+		# A shell goes on if its child does not die of the signal.  The pipe is full: the token waits in front of it.
+		exec 7<>"$BATS_TEST_TMPDIR/pipe"
+		head -c 65536 /dev/zero >&7
+		background env --default-signal=INT sh -c 'exec "$NETFLOCK" acquire -t 30s '"$pid"' "$0" >&7' "$lock"
+		wait_until held
+		kill -INT "$PID"
+		head -c 65536 <&7 >"$BATS_TEST_TMPDIR/zeros"
+		finish
+		exec 7>&-
+		assert_status 130
 		wait_until assert_free
 	done
 	wait_until none_of_ours

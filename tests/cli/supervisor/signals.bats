@@ -171,3 +171,23 @@ is_no_shell() { ! grep -qx bash "/proc/$1/comm"; }
 	assert_equal "$bad" ""
 	wait_until assert_free
 }
+
+@test "a signal while the server answers leaves no lock behind" {
+	local n
+	for ((n = 0; n < 10; n++)); do
+		run strace -o /dev/null -e inject=poll:signal=TERM:when=1 "$NETFLOCK" -t 10m "$lock.$n" -- sleep 600 3>&- 4>&-
+		assert_status 143
+	done
+	PATIENCE=5 wait_until no_lock_left
+}
+no_lock_left() { ! netflock status | grep -q held; }
+
+@test "a storm of signals does no harm" {
+	start "$lock" bash -c "$RECORD"
+	wait_for_line "$GOT" up
+	bash -ec 'for _ in {1..2000}; do kill -USR1 "$0"; kill -TERM "$0"; done' "$PID" # bats would slow down each command
+	: >"$GO"
+	finish
+	assert_status 0
+	assert_free
+}

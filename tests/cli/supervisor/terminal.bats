@@ -116,6 +116,17 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 }
 
 # bats test_tags=long
+@test "a stopped job that loses its lock ends, and the shell is told" {
+	stopped_job Ctrl-Z 76
+	try reset "$lock"
+	wait_until processes_gone $TREE
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	assert_free
+}
+
+# bats test_tags=long
 @test "warnings on a terminal with tostop, or stopped by Ctrl-S, do not cost the lock" {
 	# In the background of its shell, with tostop: a write would stop it.
 	terms 3000
@@ -126,6 +137,23 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	wait_for_renewal
 	server_stop
 	wait_for_line "$OUT" 'cannot renew'
+	server_cont
+	for _ in 1 2 3; do wait_for_renewal; done
+	: >"$BATS_TEST_TMPDIR/go"
+	wait_until assert_free
+	kill "$PID" 2>/dev/null || :
+	finish
+}
+
+# bats test_tags=long
+@test "Ctrl-S while it warns: the command is stopped in time, and the lock is kept if it may be" {
+	terms 3000 100 200
+	background_pty expect:ready 'send:\x13' "expect:renewed again" \
+		-- "$NETFLOCK" -v $TERMS "$lock" -- sh -c 'echo ready; until [ -e "$0" ]; do sleep 0.05; done' "$BATS_TEST_TMPDIR/go"
+	wait_for_line "$OUT" ready
+	wait_for_renewal
+	server_stop
+	sleep $((RENEWAL + IO_TIMEOUT))e-3 # for a renewal that fails, and nobody sees it
 	server_cont
 	for _ in 1 2 3; do wait_for_renewal; done
 	: >"$BATS_TEST_TMPDIR/go"
@@ -165,6 +193,35 @@ ends_by_ctrl_c() {
 	ends_by_ctrl_c expect:ready expect:ready
 }
 
+# bats test_tags=long
+@test "Ctrl-C between the grant and the command's start is not lost when the front is slow to see it" {
+	slow_start
+	local front keeper
+	background_pty expect:ready 'send:\x03' 'expect:status -2' -- \
+		python3 -c "$REPORT" "${SLOW[@]}" "$NETFLOCK" "$lock" -- sleep 600
+	wait_for_line "$OUT" ready
+	front=$(pgrep -f "^$NETFLOCK $lock" | head -n 1)
+	keeper=$(keeper_of "$front")
+	kill -STOP "$front"
+	wait_for_line "$OUT" '\^C'
+	: >"$SLOW_GO"
+	wait_until process_gone "$keeper" # which continues the front
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	assert_free
+}
+
+# bats test_tags=long
+@test "a terminal that is closed between the grant and the command's start: the command does not run on without it" {
+	slow_start
+	background_pty expect:ready hangup -- sh -c '"$@"; :' sh "${SLOW[@]}" "$NETFLOCK" "$lock" -- sleep 600
+	finish
+	assert_status 129
+	: >"$SLOW_GO"
+	wait_until assert_free 2>/dev/null
+}
+
 # Whether the command of FRONT has ended, and the front knows: the keeper has reaped it, and goes on; both sleep, and no signal is pending.
 has_ended() {
 	local keeper
@@ -195,6 +252,22 @@ sleeps() { grep -q '^State:.S' "/proc/$1/status" && grep -qE '^ShdPnd:.0*$' "/pr
 		assert_status 0
 		assert_free
 	done
+}
+
+# bats test_tags=long
+@test "Ctrl-Z between the grant and the command's start, until the lease is over: fg does not start it" {
+	slow_start
+	terms 1200
+	background_pty 'expect:[$#] ' "send:${SLOW[*]} $NETFLOCK $TERMS $lock sh -c 'echo it runs'\n" \
+		expect:^ready 'send:\x1a' expect:Stopped 'expect:[$#] ' \
+		"send:: >$SLOW_GO; $NETFLOCK $lock sh -c 'echo other runs'; fg; echo status=\$?\n" \
+		'expect:(^|\x1b\[K)other runs' 'expect:^status=(69|76)' 'send:exit 0\n' \
+		-- bash --norc --noediting -i
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	run ! grep -q '^it runs' "$OUT"
+	assert_free
 }
 
 # bats test_tags=long

@@ -5,7 +5,6 @@
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031
 load ../lib/bats/common
 load ../lib/bats/batches
-load ../lib/bats/several
 
 setup() {
 	local name

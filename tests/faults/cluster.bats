@@ -4,6 +4,7 @@
 # A cluster: three masters, which have some of the locks each, and a replica for each of them.
 # shellcheck disable=SC2154,SC2034,SC2016
 load ../lib/bats/common
+load ../lib/bats/health
 load ../lib/bats/rights
 load ../lib/bats/several
 
@@ -83,6 +84,20 @@ assert_sound_jobs_ran() {
 	done
 	try history --json
 	for name in "${locks[@]}"; do assert_matches "$output" "\"$name\"" history; done
+}
+
+@test "a crontab defines, runs and drops its jobs on all nodes" {
+	local file=$BATS_TEST_TMPDIR/crontab
+	watched() { job 'select(.schedule) | .name' "$lock/*" | grep -c .; }
+	{ seq -f '* * * * * echo %g $NETFLOCK_DUE' 20 && seq -f '0 0 29 2 * : %g' 300; } >"$file"
+	netflock --crontab "$file" "$lock" >"$file.out"
+	netflock --crontab "$file" "$lock" >>"$file.out"
+	assert_equal "$(cut -d ' ' -f 1 "$file.out" | sort -un)" "$(seq 20)"
+	assert_equal "$(sort "$file.out" | uniq -d)" '' 'second starts'
+	assert_equal "$(watched)" 320
+	echo '0 0 29 2 * : 1' >"$file"
+	netflock --crontab "$file" "$lock"
+	assert_equal "$(watched)" 1
 }
 
 @test "a hung node costs a crontab's pass one request, and the jobs of the other nodes start" {
@@ -246,6 +261,9 @@ all_go_on_at_the_replica() {
 	three_run_in_turn
 	assert_equal "$(holder_stderr)" ""
 }
+
+# bats test_tags=long
+@test "the node that has the lock hangs: who holds it and who waits leave it for its replica" { all_go_on_at_the_replica b STOP; }
 
 @test "the node that has the lock dies: who holds it keeps it, and who waits gets it, at its replica" {
 	# All that is known is one other node.

@@ -5,7 +5,6 @@
 # It scans the masters a, b and c in this order. While b is stopped, keys move behind it. The master d has no slot.
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031
 load ../lib/bats/common
-load ../lib/bats/several
 
 setup_file() {
 	local name epoch=0

@@ -190,6 +190,35 @@ print(subprocess.call(sys.argv[1:], stderr=subprocess.DEVNULL), open(f"/proc/sel
 	wait_until assert_free
 }
 
+@test "a partition that heals before TERM is due: one warning, one all clear, the command's own status" {
+	terms 6000 200 200
+	hold "$lock" $TERMS
+	wait_until renewing
+	partition
+	wait_until holder_said not-renewed
+	network_whole
+	wait_until holder_said renewed
+	release_holder "$HOLDER" 5
+	assert_status 5
+	assert_equal "$(holder_stderr | wc -l)" 2 "lines: $(holder_stderr)"
+	assert_free
+}
+
+@test "connections that only the client still has, while it holds: it is renewed over a new one" {
+	terms 6000 200 200
+	hold "$lock" $TERMS
+	wait_until renewing
+	partition
+	$R CLIENT KILL TYPE normal SKIPME yes >/dev/null
+	$R CLIENT KILL TYPE pubsub >/dev/null
+	network_whole
+	wait_for_renewal
+	wait_until renewing
+	release_holder
+	assert_status 0
+	assert_free
+}
+
 @test "a firewall resets the connections, and new ones for a while: the command does not notice" {
 	terms 6000 200 200
 	hold "$lock" $TERMS
@@ -216,6 +245,17 @@ print(subprocess.call(sys.argv[1:], stderr=subprocess.DEVNULL), open(f"/proc/sel
 	assert_status 0
 	never_two_at_once
 	network_whole
+}
+
+@test "lookups take longer than the lease, and the connection is cut: the holder reconnects to the old address" {
+	hold "$lock" -u redis://db $TERMS
+	wait_until renewing
+	slow_names
+	$R CLIENT KILL TYPE normal >/dev/null
+	let_pass $((2 * TTL))
+	release_holder
+	assert_status 0
+	assert_equal "$(holder_stderr)" ""
 }
 
 # The file's server keeps 10.9.0.1, and a replica of it gets 10.9.0.2.
@@ -253,6 +293,15 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	done
 	finish "$PID"
 	assert_status 0
+}
+
+@test "the name moves to another master, where no subscription can follow: a portalocker holder is stopped" {
+	replica_beside
+	hold "$lock" -u redis://db $TERMS --protocol portalocker
+	on second REPLICAOF NO ONE >/dev/null
+	name_leads_to 10.9.0.2
+	finish "$HOLDER"
+	assert_status 76
 }
 
 @test "the name moves to another master: an idle loop makes its next pass there" {
@@ -309,4 +358,29 @@ name_leads_to() { echo "${1:+$1 db}" >"$BATS_FILE_TMPDIR/hosts"; }
 	assert_status 0
 	finish
 	assert_status 0
+}
+
+@test "a partition while it waits: it keeps its place, and gets its turn when that heals" {
+	local first out
+	terms 2000
+	background "$LOCAL" -u "$NEAR" $TERMS "$lock" -- sh -c 'until [ -e "$0" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/go"
+	local holder=$PID
+	wait_until held
+	background "$NETFLOCK" "$lock" -- echo first
+	first=$PID out=$OUT
+	wait_for_waiters 1
+	background "$LOCAL" -u "$NEAR" "$lock" -- true
+	wait_for_waiters 2
+	partition
+	# It asks again when the lease may end, and is not heard; then it is.
+	wait_until somebody_was_not_heard
+	network_whole
+	: >"$BATS_TEST_TMPDIR/go"
+	finish "$holder"
+	finish "$first"
+	assert_status 0
+	assert_equal "$(cat "$out")" first
+	finish
+	assert_status 0
+	assert_free
 }

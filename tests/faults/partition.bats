@@ -76,6 +76,26 @@ first_was_stopped_in_time() {
 	assert_status 76
 }
 
+# bats test_tags=long
+@test "a Sentinel and a replica are cut off: nobody is disturbed, and a newcomer finds the master" {
+	right
+	node a --repl-diskless-sync-delay 0
+	sentinel y a
+	sentinel z a
+	left
+	node b --replicaof "$(host a)" "$(port a)"
+	sentinel x a
+	wait_until followed_by 1 a
+	NETFLOCK_URL=redis+sentinel://$(addresses x y z)/db
+	hold "$lock"
+	three_wait a b
+	partition
+	try -n "$lock" -- echo ran
+	assert_status 75
+	three_run_in_turn
+	assert_equal "$(holder_stderr)" ""
+}
+
 only_a_on_the_left() { if [ "$1" = a ]; then left; else right; fi; }
 
 @test "a cluster: a master that is alone stops in time, and with it who has a lock there" {

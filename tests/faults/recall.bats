@@ -105,6 +105,21 @@ waited() {
 	finish
 }
 
+@test "the keepers of a descriptor and of acquire --pid restore their locks too" {
+	local form
+	for form in 'exec 9>"$0"; "$NETFLOCK" -t 10m 9' '"$NETFLOCK" acquire -t 10m --pid $$ "$0"'; do
+		lock=$BATS_TEST_TMPDIR/${#form}
+		background sh -c "$form; exec sleep 600" "$lock"
+		wait_until have_renewed
+		flush
+		try -n $PATIENT "$lock" -- true
+		assert_status 75
+		kill "$PID"
+		finish
+		netflock "$lock" -- true
+	done
+}
+
 @test "held, renew and release find a script's lease after a flush, and the lock is free afterwards" {
 	local options token command
 	while read -r command options; do

@@ -98,6 +98,34 @@ patient_terms() {
 	[ "$(cat "$OUT")" != "$first" ]
 }
 
+@test "the confirmation of a grant comes too late: the command is not started under it, but under a later one" {
+	hold "$lock"
+	terms 1800 0 900
+	proxy "acquire#3 => forward; delay $((TTL - 100))"
+	background "$NETFLOCK" -u "$PROXY" $TERMS "$lock" -- echo ran
+	wait_for_waiters 1
+	release_holder
+	finish
+	assert_status 0
+	assert_equal "$(cat "$OUT")" ran
+	assert_equal "$(cat "$ERR")" ""
+	[ "$(asked acquire)" -ge 4 ]
+	assert_free
+}
+
+@test "the reply to the confirmation is lost: the waiter asks again and runs once" {
+	hold "$lock"
+	proxy 'renew#1 => forward; close'
+	background "$NETFLOCK" -u "$PROXY" "$lock" -- echo ran
+	wait_for_waiters 1
+	release_holder
+	finish
+	assert_status 0
+	assert_equal "$(cat "$OUT")" ran
+	assert_equal "$(cat "$ERR")" ""
+	assert_free
+}
+
 @test "the connection breaks during a renewal: the next one is in time, and nobody needs to know" {
 	proxy 'renew#2 => forward; close'
 	terms 1500 100 150
@@ -134,6 +162,15 @@ patient_terms() {
 	assert_between $(((last - first) / 1000000)) $((KILL_AT - $(stretch 200))) $((KILL_AT + 250 + $(stall_ms))) "ms that the command ran"
 }
 
+@test "the reply to the release is lost: the command's status, without a word" {
+	proxy 'release#1 => forward; close'
+	try -u "$PROXY" "$lock" -- sh -c 'exit 3'
+	assert_status 3
+	assert_silent
+	assert_equal "$(asked release)" 2
+	assert_free
+}
+
 @test "the reply to the release never comes: it is asked again" {
 	proxy 'release#1 => forward; mute'
 	terms 6000 100 200
@@ -153,6 +190,23 @@ patient_terms() {
 	assert_status 76
 	assert_equal "$(holder_stderr | wc -l)" 1
 	assert_holder_said lost-at-end why=@vanished
+}
+
+@test "the message of the grant is lost: the waiter finds out by asking" {
+	terms 2000 100 100
+	hold "$lock" $TERMS
+	proxy
+	background "$NETFLOCK" -u "$PROXY" "$lock" -- echo ran
+	wait_for_waiters 1
+	# Everything that it is told while its proxy is stopped is lost with the subscription.
+	kill -STOP "$PROXY_PID"
+	release_holder
+	$R CLIENT KILL TYPE pubsub >/dev/null
+	kill -CONT "$PROXY_PID"
+	finish
+	assert_status 0
+	assert_equal "$(cat "$OUT")" ran
+	assert_free
 }
 
 @test "subscriptions that nobody answers do not cost the lock: every renewal comes in time" {

@@ -31,6 +31,7 @@ all_go_on_at_the_new_master() {
 	three_run_in_turn
 }
 @test "the master dies: who holds a lock keeps it, and who waits gets it in turn, at the new one" { all_go_on_at_the_new_master KILL; }
+@test "the master hangs: who holds a lock and who waits for it leave it for the new one" { all_go_on_at_the_new_master STOP; }
 
 # The first node dies, and the others hang.
 nobody_is_disturbed_without() {
@@ -81,6 +82,18 @@ nobody_replicates() {
 	on a ACL SETUSER default -psync -sync >/dev/null
 	on a CLIENT KILL TYPE replica >/dev/null
 	wait_until followed_by 0 a
+}
+
+# bats test_tags=long
+@test "a lock that the new master has never heard of is restored by its holder" {
+	nobody_replicates
+	hold "$lock" -t 10m
+	node_kill a
+	wait_until master_is_not a
+	wait_until holder_said restored
+	assert_equal "$(on "$(master)" EXISTS "netflock:{$lock}")" 1
+	release_holder
+	assert_status 0
 }
 
 # bats test_tags=long

@@ -83,6 +83,13 @@ lease() { netflock "$@" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'; }
 	assert_goes_to_new
 }
 
+@test "a Sentinel that falls silent while it promotes a replica does not let the others decide" {
+	scripted "sentinel => $(names old 0)"
+	scripted "sentinel => $(names old 0)"
+	scripted "sentinel#1 => $(names old 0 wait_promotion)" "sentinel#2 => delay 400; $(names new 1)" "sentinel => $(names new 1)"
+	assert_goes_to_new
+}
+
 @test "a Sentinel that falls silent just after the promotion does not let the others decide" {
 	local address
 	address=$(array 127.0.0.1 "$(port new)")
@@ -98,6 +105,12 @@ lease() { netflock "$@" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'; }
 	scripted "sentinel#1 => $(names old 0)" "sentinel#2 => $(names old 0 wait_promotion)" "sentinel => $(names new 1)"
 	assert_goes_to_new
 	assert_equal "$(on old EXISTS "netflock:{$lock}")" 1 "grants of the old master"
+}
+
+@test "a grant of a Python lock does not count either" {
+	scripted "sentinel#1 => $(names old 0)" "sentinel => $(names new 1)"
+	assert_goes_to_new --protocol redis-py
+	assert_equal "$(on old EXISTS "$lock")" 1 "grants of the old master"
 }
 
 @test "one Sentinel with the latest configuration outvotes two that have not heard of it" {

@@ -131,6 +131,14 @@ fails_at_once() {
 	fails_at_once 77 not-trusted server="localhost:$TLS_PORT" whose=its fault=@unknown-ca -- "${CA[@]}"
 }
 
+@test "a self-signed certificate, unless it is the one that is trusted" {
+	server_shows self
+	fails_at_once 77 not-trusted whose=its fault=@self-signed -- "${CA[@]}"
+	try --cacert "$CERTS/self.pem" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+}
+
 @test "a certificate with a weak key" {
 	local port
 	port=$(free_port)

@@ -103,6 +103,17 @@ cases() {
 	EOF
 }
 
+@test "a bundle that is missing, empty, damaged or a directory leaves the directory in use" {
+	local file
+	for file in none /dev/null truncated.pem hashed.ca ""; do
+		echo "SSL_CERT_FILE=$file"
+		directory ca
+		SSL_CERT_FILE=$file gives trusted
+		directory stranger
+		SSL_CERT_FILE=$file gives unknown-ca
+	done
+}
+
 # In TLS 1.2 the handshake waits for the server after the verification, and an error in OpenSSL's queue would end it.
 @test "a damaged file in the directory neither fails a handshake nor changes a message" {
 	local version
@@ -137,6 +148,16 @@ cases() {
 	wait_for_renewal
 	release_holder "$HOLDER" 5
 	assert_status 5
+}
+
+@test "a CA of the system does not excuse a wrong name or an expired certificate" {
+	SSL_CERT_FILE=ca.pem gives wrong-name --sni db2.example
+	directory ca
+	gives wrong-name --sni db2.example
+	cases <<-EOF
+		expired  ca  -   expired
+		expired  -   ca  expired
+	EOF
 }
 
 # ------------------------------------------------------------------------------------------------------------- options

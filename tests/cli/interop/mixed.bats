@@ -74,6 +74,16 @@ turn_by() { if [ "$1" = python ]; then python_turn "$2"; else "$1" take_turn "$2
 	assert_free
 }
 
+@test "they do not overlap when they all arrive together" {
+	local pids=() labels=()
+	for side in {,,,,,,,}{python,old,new}; do
+		turn_by $side turn
+		pids+=("$PID") labels+=(turn)
+	done
+	assert_exits 0 "${pids[@]}"
+	assert_turns "${labels[@]}"
+}
+
 @test "each program excludes the other with every protocol and with files, and resets its lock" {
 	for option in $(printf -- '--protocol=%s ' netflock $PROTOCOLS) "--url=file:$PWD"; do
 		for sides in "old new" "new old"; do

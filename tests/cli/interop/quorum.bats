@@ -75,6 +75,37 @@ somebody_is_told() {
 
 # ------------------------------------------------------------------------------------------------------ a few servers
 
+@test "a few servers are killed or hang: the job goes on with one warning, and who waits gets the lock as soon as it ends" {
+	local began pid waiters=()
+	terms 2000
+	hold "$lock" $TERMS
+	for _ in 1 2 3; do
+		background "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/exclusive" "$BATS_TEST_TMPDIR/file" 1
+		waiters+=("$PID")
+	done
+	nodes_kill 1
+	nodes_stop 2
+	wait_until holder_said servers-silent all=5
+	began=$(now)
+	# Two renewals more.
+	wait_until passed "$began" $((2 * TTL))
+	assert_equal "$(grep -c '' <<<"$(holder_stderr)")" 1 "lines of stderr"
+	assert_equal "$(cat "$BATS_TEST_TMPDIR"/background.*.out)" "" "what ran beside the holder"
+	began=$(now)
+	release_holder
+	assert_status 0
+	wait_until grep -q whole "$BATS_TEST_TMPDIR"/background.*.out
+	assert_took $(($(now) - began)) 0 "$(stretch 700)" "ms until the next one had run"
+	for pid in "${waiters[@]}"; do
+		finish "$pid"
+		assert_status 0
+	done
+	assert_equal "$(cat "$BATS_TEST_TMPDIR"/background.*.out | sort | uniq -c | xargs)" "3 began 3 whole"
+}
+passed() { [ $(($(now) - $1)) -ge "$2" ]; }
+
+# ------------------------------------------------------------------------------------------------------ a few servers
+
 @test "a server that hangs costs nothing, whether it did before the run or does since" {
 	local began
 	nodes_stop 4

@@ -15,6 +15,7 @@ setup() {
 }
 
 status_of() { "$NETFLOCK" status "$1" 3>&- 4>&- | sed -n '1s/^[^:]*: //p'; }
+state_is() { [ "$(status_of "$1")" = "$2" ]; }
 # One value of status --json.
 json() { "$NETFLOCK" status --json "$1" 3>&- 4>&- | jq -cr ".[0].$2"; }
 
@@ -102,6 +103,28 @@ slot_of() {
 	assert_status 0
 	for pid in "${!HOLD_FILES[@]}"; do [ "$pid" = "$first" ] || release_holder "$pid"; done
 	assert_free
+}
+
+@test "three readers whose server forgot everything go on together; a writer waits for the last of them" {
+	local n pids=()
+	OPTIONS=$TERMS
+	for n in 1 2 3; do
+		job 2500 0 "$lock"
+		pids+=("$PID")
+	done
+	wait_until state_is "$lock" "shared 3"
+	job 20 1 "$lock"
+	wait_for_waiters 1
+	server_restart_empty
+	wait_until state_is "$lock" "shared 3"
+	for n in 0 1 2; do
+		finish "${pids[n]}"
+		assert_status 0
+	done
+	finish
+	assert_status 0
+	assert_free
+	assert_limits_kept --together 3
 }
 
 # -------------------------------------------------------------------------------------------- several locks at a time

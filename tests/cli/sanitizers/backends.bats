@@ -5,7 +5,6 @@
 # for each BACKEND: netflock redis-py python-redis-lock redilock portalocker quorum file
 # shellcheck disable=SC2154,SC2086  # the helpers set variables; $TERMS is a list of words
 load ../../lib/bats/common
-load ../../lib/bats/several
 load ../interop/quorum
 
 if [ "${BACKEND:=netflock}" = quorum ]; then

@@ -292,13 +292,6 @@ process_tree() {
 	children=$(cat "/proc/$1/task/"*/children 2>/dev/null) || return 0
 	for pid in $children; do process_tree "$pid"; done
 }
-# PID and all that descended from it while this waits.
-proc_tree_gone() {
-	local tree
-	tree=$(process_tree "$1")
-	# shellcheck disable=SC2086  # a list of words
-	wait_until processes_gone $tree
-}
 
 # ------------------------------------------------------------------------------------------------------------ waiting
 

@@ -12,10 +12,6 @@ command_of() { keeper_of "$(keeper_of "${1:-$PID}")"; }
 # All processes of netflock that this test has, wherever they are; the keeper and the front if there is one of each.
 ours() { processes_left netflock lock-keeper; }
 named() { processes_left "$1"; }
-has_name() {
-	local name
-	{ read -r name <"/proc/$1/comm"; } 2>/dev/null && [ "$name" = "$2" ]
-}
 the_keeper() { named lock-keeper; }
 no_keeper() { no_process_left lock-keeper; }
 the_front() { named netflock; }

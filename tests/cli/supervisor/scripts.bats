@@ -354,6 +354,19 @@ no_room() {
 	wait_until assert_free
 }
 
+@test "a keeper that is stopped is continued, or replaced: the lease does not run out" {
+	terms 1200
+	script "$TERMS" "$STAY"
+	for _ in 1 2; do
+		kill -STOP "$(the_keeper)"
+		wait_for_renewal
+	done
+	let_go
+	finish
+	assert_status 0
+	wait_until assert_free
+}
+
 @test "--min-hold: kept after the script's end, and after its release" {
 	script '--min-hold 1h' "$STAY"
 	let_go

@@ -116,6 +116,7 @@ TEST(an_answer_that_is_not_understood_yields_nothing)
 	assert_false(a.elected || a.claims || a.known);
 	assert_true(answer("{\"holder_id\": \"1\", \"mode\": \"shared\", "
 	    "\"protocol\": 1} x").legacy);
+	assert_string_equal(answer("{\"command\": \"a\\").owner.command, "");
 }
 
 TEST(what_is_not_understood_counts_as_somebody_who_has_it)

@@ -394,6 +394,8 @@ static const struct refused_line {
 	{ { "-E", "256", "n", "c" },
 	    "--conflict-exit-code: invalid exit status '256' (use 0 to "
 	    "255)" },
+	{ { "-E", "1kb", "n", "c" },
+	    "--conflict-exit-code: invalid exit status '1kb' (use 0 to 255)" },
 	{ { "-E", "4294967296", "n", "c" },
 	    "--conflict-exit-code: invalid exit status '4294967296' (use 0 "
 	    "to 255)" },

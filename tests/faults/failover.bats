@@ -31,7 +31,7 @@ fail_over() {
 	local kind
 	on second REPLICAOF NO ONE >/dev/null
 	$R REPLICAOF 127.0.0.1 1 >/dev/null
-	ln -sfn "$BATS_TEST_TMPDIR/second/s" "$DB"
+	ln -sfn "$NODES_DIR/second/s" "$DB"
 	for kind; do $R CLIENT KILL TYPE "$kind" >/dev/null; done
 }
 

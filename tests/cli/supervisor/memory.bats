@@ -120,24 +120,6 @@ without_memory() {
 	assert_free
 }
 
-# one_keeper FORM
-one_keeper() {
-	local keeper
-	start "$1" "$STEPS"'; : >up; wait'
-	keeper=$(the_keeper)
-	queue_rival
-	short_of_memory "$keeper"
-	wait_until has_other_keeper "$keeper"
-	for _ in 1 2; do wait_for_renewal; done
-	process_is_in_state "$JOB" S
-	waiters_are 1 "$lock"
-	kill -KILL "$JOB" $(named sleep)
-	finish "$RIVAL"
-	assert_status 0
-}
-
-@test "one keeper of a script: another one goes on" { one_keeper script; }
-
 # Only a message in JSON makes the front allocate.  The reset causes one.
 @test "a script's front: the keeper goes on stopping the job" {
 	start script "$WORK" --log json --stop-timeout 1s

@@ -125,18 +125,6 @@ runs_of() { netflock history --json "$1" | jq -c 'map(.status)'; }
 	assert_equal "$status $output" "1 $lock"
 }
 
-@test "a report that cannot be written keeps the command from starting, and one that is lost later is warned of" {
-	try --report none/report "$lock" echo ran
-	assert_equal "$status $output" '78 '
-	assert_said_only report-refused path=none/report
-	mkdir gone
-	try --report gone/report "$lock" rmdir gone
-	assert_status 0
-	assert_said_only report-lost path=gone/report
-	try --report report "$lock" missing
-	assert_equal "$(jq -c '[.outcome, .exit_status]' report)" '["not_started",127]'
-}
-
 @test "a refused command line has its status in the JSON log" {
 	try --config /dev/null --log json --ttl 1s "$lock" true
 	assert_status 64

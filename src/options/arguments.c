@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The options of a command line, parsed by argtable2.  These defects of the
- * library shape this file, and the test unit/options/test_argtable shows each of them:
+ * library shape this file, and the test unit/options/test_argtable shows each
+ * of them:
  *
  *   - It does not stop at an operand, so it would take the options of the
  *     user's command.  It therefore gets one word of options at a time.

@@ -2,9 +2,10 @@
 /*
  * Preloaded into netflock --crontab (build/tools/sleepshim.so), so that it
  * sleeps in simulated time while it has no children: see
- * tests/faults/schedule/hosts.py.  It writes the seconds to the FIFO /run/asleep, and
- * continues when a byte arrives on /run/wake.  If $SLEEPSHIM_RETRIES is set,
- * that includes the pauses between attempts to connect.
+ * tests/faults/schedule/hosts.py.  It writes the seconds to the FIFO
+ * /run/asleep, and continues when a byte arrives on /run/wake.  If
+ * $SLEEPSHIM_RETRIES is set, that includes the pauses between attempts to
+ * connect.
  *
  * If $SLEEPSHIM_HANGING is set, the jobs find a path in it.  A job that hangs
  * appends a byte there, and its processes then do not count as children.  A

@@ -15,9 +15,9 @@
 #include "options/job.h"
 #include "options/options.h"
 
-#include "output.h"
 #include "cmocka/empty_environment.h"
 #include "cmocka/scratch_directory.h"
+#include "output.h"
 
 /* The lines of a named job that is due each minute. */
 #define JOB(comment) "# netflock: " comment "\n* * * * * work\n"

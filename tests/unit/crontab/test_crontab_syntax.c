@@ -12,8 +12,8 @@
 #include "crontab/parse/times.h"
 #include "crontab/parse/user.h"
 
-#include "crontab/output.h"
 #include "cmocka/scratch_directory.h"
+#include "crontab/output.h"
 
 #define LIST(...) ((const char *const[]){ __VA_ARGS__, NULL })
 

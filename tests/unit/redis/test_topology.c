@@ -374,7 +374,7 @@ TABLE_TEST(the_sentinels_of_the_latest_epoch_elect_the_master, sentinels)
 	.settings.replicas_ms = 300, .at = 7101, \
 	.request = { SCRIPT, .lasting = true }
 #define HELD { .to = "EVALSHA", .reply = "[held]" }
-#define REPLICATED(count) { .to = "WAIT", .reply = count }
+#define REPLICATED(count) { .to = "WAIT", .reply = (count) }
 #define GRANTED "<7101>, HELLO 2, " BY_SHA
 #define CUT_OFF(votes, replicas)                                         \
 	.result = RESULT_RETRY, .reply = "held",                         \

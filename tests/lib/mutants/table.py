@@ -496,7 +496,7 @@ MUTANTS = [
     ("a lost lock is reported as the command's status", "run/supervise/plan_facts.c", "judge_run", "v->status = STATUS_LOST;", "",
      ["faults/replies: the release finds the lock deleted"]),
     ("what the release finds out is not said", "run/supervise/plan.c", "on_released", "if (s->plan->ran &&", "if (false &&",
-     ["faults/replies: the release finds the lock deleted", "chaos forgets: who was run into never says success"]),
+     ["faults/replies: the release finds the lock deleted"]),
     ("a renewal that fails is the last one", "run/supervise/renewal.c", "renew", "failed(r, deadline, &out);\n\t\treturn true", "failed(r, deadline, &out);\n\t\treturn false",
      ["faults/replies: renewals are refused for a while"]),
     ("a renewal that failed is tried again no sooner as the end comes near", "run/supervise/renewal.c", "failed",

@@ -236,7 +236,7 @@ help:
 # help:   deb             build/netflock_VERSION-1_ARCH.deb
 # help:   demo            show jobs that compete for a lock, on a private server
 # help:   clean           remove build/; distclean also removes Python's caches
-# help: Test (T='cli/options/help -v' chooses tests; see tests/run --help):
+# help: Test (T='options/help -v' chooses tests; see tests/run --help):
 # help:   check           the quick tests; "test" is the same
 # help:   check-all       all tests, sanitizers, mutants and lint, with a fresh seed
 # help:                   (AREA=crontab runs all of one area; see tests/run --help)

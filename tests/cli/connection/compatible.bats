@@ -86,3 +86,15 @@ assert_hands_over() {
 		assert_hands_over --protocol redis-py
 	done
 }
+
+@test "a proxy closes the connection at CLIENT SETNAME: run and doctor name it, and the command does not run" {
+	local protocol
+	proxy 'client|hello|select => close'
+	for protocol in netflock redis-py portalocker; do
+		assert_refused refuses-setname --protocol $protocol
+	done
+	try -u "$PROXY?db=2" "$lock" -- echo ran
+	assert_status 69
+	assert_said_only lock-not-run trouble=@refuses-setname
+	assert_output ""
+}

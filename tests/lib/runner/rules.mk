@@ -118,7 +118,8 @@ fuzz:
 fuzzers: $(fuzzers)
 # Slow: the unit tests, and the command line tests whose time does not matter.
 valgrind: $B/netflock $(units) $(fuzzers) $(tools)
-	@NETFLOCK=$(here)/tests/lib/tools/valgrind.sh NETFLOCK_BUILD=$(here)/$B VARIANT=valgrind tests/run $(or $(T),unit/ cli/)
+	@NETFLOCK=$(here)/tests/lib/tools/valgrind.sh NETFLOCK_BUILD=$(here)/$B VARIANT=valgrind tests/run \
+		$(or $(T),unit/ $(filter-out %/contract/ %/interop/,$(patsubst tests/%,%,$(wildcard tests/cli/*/))))
 # BACKEND is a row of tests/faults/backends.py.
 BACKEND ?= netflock
 soak: $B/netflock $(tools)

@@ -159,16 +159,6 @@ node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
 }
 has_token() { [ "$(token "$1")" = "$2" ]; }
 
-@test "a restart does not revive a lock that was reset" {
-	NETFLOCK_URL=$THREE
-	hold "$lock" -t 5m
-	try reset "$lock"
-	nodes_restart 1
-	finish "$HOLDER"
-	assert_status 76
-	assert_equal "$(calls 1 set)" 0 "keys that were stored"
-}
-
 # ------------------------------------------------------------------------------------------------------- most servers
 
 @test "most servers are killed or hang: the command is dead before anybody else could get the lock" {

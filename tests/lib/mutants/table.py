@@ -897,7 +897,7 @@ MUTANTS = [
     ("a restarted server gets the key only at the next renewal", "lock/key/quorum.c", "repair", "need == QUORUM_NEEDS_KEY", "false",
      ["cli/interop/quorum: a rolling restart"]),
     ("a probe creates the key", "lock/key/quorum.c", "repair", "KEY_RENEW", "KEY_ACQUIRE",
-     ["cli/interop/quorum: does not revive a lock that was reset"]),
+     ["unit/lock/test_quorum"]),
     ("most servers forgot the lock, and get it back", "lock/key/quorum.c", "advance_all", "n->vote == QUORUM_GONE && p->renewed",
      "n->vote == QUORUM_GONE && p->call.operation == LOCK_RENEW", ["unit/lock/test_quorum"]),
     ("a server that has just been started is believed", "lock/key/quorum.c", "broadcast", "min_uptime_s(&p->lock)", "0",
@@ -928,7 +928,7 @@ MUTANTS = [
 
     # The contract of the backends, and chosen tokens.
     ("the release of an earlier holder counts as ours", "lock/key/key.c", "note_release", "p->held &&", "",
-     ["cli/contract/tokens/redis-py: waited behind a holder with the same token"]),
+     ["unit/lock/test_key_lock"]),
     ("a release in another database counts as ours", "lock/key/key.c", "note_release", "strcmp(message, p->client.released) == 0",
      "strncmp(message, p->client.released, 8) == 0", ["faults/tokens: in another database"]),
     ("a refused contender undoes what it did not do", "lock/key/key_client.c", "key_client_step",

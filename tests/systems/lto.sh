@@ -11,7 +11,7 @@ trap 'rm -rf "$tmp"' EXIT
 
 # Those distributions add -ffat-lto-objects, but others do not.
 settings=(CC=gcc CFLAGS='-O2 -flto=auto' LDFLAGS=-flto=auto VARIANT=)
-cp -r Makefile src tests "$tmp"
+cp -r Makefile man src tests "$tmp"
 cd "$tmp" || exit 1
 
 # Other tests run beside it, and measure time.

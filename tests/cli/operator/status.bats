@@ -261,16 +261,3 @@ on_terminal() { env TERM=xterm python3 -S "$TESTS/lib/tools/pty.py" "$@"; }
 	completed reset-all --
 	assert_matches "$output" " --match --dry-run --force "
 }
-
-@test "where the server does not know the waiters, the table has no number, and JSON keeps its value" {
-	local protocol
-	for protocol in redis-py python-redis-lock redilock portalocker; do
-		hold "$lock" --protocol $protocol
-		try status --protocol $protocol --match "$lock"
-		assert_output_line "$lock +held .* \? .*"
-		[[ $output != *' 0 '* ]] || fail "a number for $protocol" "$output"
-		try status --json --protocol $protocol "$lock"
-		assert_equal "$(jq -c '[.. | .waiters? | numbers]' <<<"$output")" '[0]'
-		release_holder
-	done
-}

@@ -34,9 +34,22 @@ endif
 # What "make" was given holds for what comes after it, as "make check" and "make install", which may be given less.
 given      := CC CFLAGS CPPFLAGS LDFLAGS WITH_TLS AR PKG_CONFIG INSTALL \
               PREFIX BINDIR LIBEXECDIR DATADIR MANDIR DOCDIR BASHDIR ZSHDIR FISHDIR
-ifeq ($(filter all static,$(or $(MAKECMDGOALS),all)),)
+ifeq ($(filter all compiler static,$(or $(MAKECMDGOALS),all)),)
 -include $B/given
 endif
+hash       := \#
+too_old    := $(hash)if __GNUC__ < 16 && __clang_major__ < 22\n$(hash)error\n$(hash)endif\n
+# $(call recent,COMPILER): that compiler, or nothing if it is too old or missing.
+recent      = $(if $(shell printf '$(too_old)' | $1 -E - >/dev/null 2>&1 && echo ok),$1)
+# Debian 12 and 13 have no GCC 16, but clang 22, which bootstrap.sh then installs.
+ifeq ($(origin CC),default)
+CC         := $(or $(call recent,cc),$(call recent,gcc-16),clang-22)
+endif
+# Debian's musl-gcc works only with GCC.
+musl        = $(subst gnu,musl,$(shell dpkg-architecture -q DEB_HOST_MULTIARCH))
+musl_clang  = $(CC) -nostdlibinc -isystem /usr/include/$(musl) -B/usr/lib/$(musl) -L/usr/lib/$(musl) -Qunused-arguments
+musl_cc     = $(if $(findstring clang,$(CC)),$(musl_clang),env REALGCC=$(CC) musl-gcc)
+compiler   := $(if $(static),$(musl_cc),$(CC))
 CFLAGS     ?= -O2 -g
 PREFIX     ?= /usr/local
 BINDIR     ?= $(PREFIX)/bin
@@ -54,20 +67,19 @@ PKG_CONFIG ?= pkg-config
 unexport CDPATH
 .SUFFIXES:
 .DELETE_ON_ERROR:
-.PHONY: all static suite check check-servers check-trixie fuzz install uninstall clean distclean lint asan tsan valgrind bench bench-plots demo drill mutants soak sweep help FORCE
+.PHONY: all compiler static suite check check-servers check-trixie fuzz install uninstall clean distclean lint asan tsan valgrind bench bench-plots demo drill mutants soak sweep help FORCE
 all: $B/netflock
 	@{ $(foreach v,$(given),$(if $(filter command environment override,$(firstword $(origin $v))),$(call keep,$v);)) :; } >$B/given
 	@echo '$(VARIANT)' >$(last)
-# The compiler behind musl-gcc, which would otherwise take the distribution's.
-export REALGCC ?= gcc
+compiler:
+	@echo $(call quote,$(compiler))
 # One file for any Linux of its processor: with musl, and libraries of its own.
 static:
-	MAKEFLAGS= sh contrib/static.sh build/static
-	$(recursive)$(make) VARIANT=static CC=musl-gcc PKG_CONFIG='env PKG_CONFIG_LIBDIR=build/static/lib/pkgconfig $(PKG_CONFIG)' all
+	MAKEFLAGS= CC=$(call quote,$(musl_cc)) sh contrib/static.sh build/static
+	$(recursive)$(make) VARIANT=static PKG_CONFIG='env PKG_CONFIG_LIBDIR=build/static/lib/pkgconfig $(PKG_CONFIG)' all
 	$(call link_flock,build/static,build/static/libexec/netflock)
 	chmod -R u=rwx,go=rx build/static/netflock build/static/libexec # an image keeps these modes
 
-hash := \#
 keep = printf '%s\n' 'ifneq ($$(filter default undefined,$$(origin $1)),)' \
 	$(call quote,$1 := $(subst $(hash),\$(hash),$(subst $$,$$$$,$($1)))) endif
 
@@ -80,10 +92,9 @@ built := yes
 install: static
 install: B := build/static
 endif
-ifneq ($(if $(built),,$(filter-out check-arm64 check-packages check-readme check-sid check-trixie clean deb dist distclean help static uninstall,$(or $(MAKECMDGOALS),all))),)
-too_old    := $(hash)if __GNUC__ < 16 && __clang_major__ < 22\n$(hash)error\n$(hash)endif\n
-ifneq ($(shell printf '$(too_old)' | $(CC) -E - >/dev/null 2>&1 && echo ok),ok)
-$(error netflock needs GCC 16 or clang 22, and '$(CC)' is older or missing; CC=COMPILER chooses another)
+ifneq ($(if $(built),,$(filter-out check-arm64 check-packages check-readme check-sid check-trixie clean compiler deb dist distclean help static uninstall,$(or $(MAKECMDGOALS),all))),)
+ifeq ($(call recent,$(CC)),)
+$(error netflock needs GCC 16 or clang 22, and '$(CC)' is older or missing; set CC, or let "sh bootstrap.sh" choose and install one)
 endif
 ifneq ($(shell $(PKG_CONFIG) --exists $(PACKAGES) 2>/dev/null && echo ok),ok)
 $(error hiredis, argtable2 or pkg-config is missing: apt install pkg-config libhiredis-dev libargtable2-dev \
@@ -102,9 +113,11 @@ pkg_libs   := $(shell $(PKG_CONFIG) --libs $(PACKAGES)) $(if $(WITH_TLS),$(if $(
 openssl    := $(if $(WITH_TLS),$(shell $(PKG_CONFIG) --modversion openssl))
 tls        := $(if $(static),$(openssl),$(firstword $(subst ., ,$(openssl))))
 accepts     = $(shell printf 'int main(void){return 0;}' | \
-	$(CC) -Werror $(1) -x c -c -o /dev/null - 2>/dev/null && echo '$(1)')
+	$(compiler) -Werror $(1) -x c -c -o /dev/null - 2>/dev/null && echo '$(1)')
 # Not every compiler or processor has these.
 probed     := $(foreach f,-fstack-clash-protection -fcf-protection=full -ftrivial-auto-var-init=zero,$(call accepts,$f))
+# Debian's dwz and valgrind cannot read the DWARF 5 of clang.
+probed     += $(call accepts,-fdebug-default-version=4)
 # The unit tests link the objects without link-time optimisation, which needs their machine code.
 fat        := $(if $(findstring -flto,$(CC) $(CFLAGS)),$(call accepts,-ffat-lto-objects))
 endif
@@ -130,10 +143,10 @@ preprocess = $(language) -D_FILE_OFFSET_BITS=64 -DNETFLOCK_VERSION='"$(VERSION)"
 	$(if $(openssl),-DNETFLOCK_TLS='"$(tls)"') $(if $(linked),-DNETFLOCK_TLS_LINKED) $(if $(static),-DNETFLOCK_STATIC) \
 	$(pkg_cflags)
 # Nothing unwinds the stack of the static program, which has no symbols either.
-compile = $(CC) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(fat) $(harden) -fPIE -pthread -ffile-prefix-map=$(here)=. -MMD -MP \
+compile = $(compiler) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(fat) $(harden) -fPIE -pthread -ffile-prefix-map=$(here)=. -MMD -MP \
 	$(if $(static),-fno-asynchronous-unwind-tables -ffunction-sections -fdata-sections)
 # To be put anywhere in memory costs a static program with OpenSSL in it a fifth more time at each start.
-link    = $(CC) $(CFLAGS) $(fat) $(harden) -pthread $(if $(static),-static -no-pie -s -Wl$(comma)--gc-sections,-pie) -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code \
+link    = $(compiler) $(CFLAGS) $(fat) $(harden) -pthread $(if $(static),-static -no-pie -s -Wl$(comma)--gc-sections,-pie) -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code \
 	-Wl,-O1,--hash-style=gnu,--as-needed $(LDFLAGS)
 
 # --- the program ------------------------------------------------------------------------------------------------
@@ -230,6 +243,7 @@ help:
 	@sed -n "s/^# help: //p" Makefile
 # help: Build and install (docs/install.md has the variables):
 # help:   all             build/netflock
+# help:   compiler        print the compiler that make would use
 # help:   static          build/static/netflock, which needs no libraries
 # help:   install         install what was built last; uninstall removes it
 # help:   dist            build/netflock-VERSION.tar.gz, always the same bytes

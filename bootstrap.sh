@@ -9,9 +9,39 @@ cd "$(dirname "$0")"
 have() { command -v "$1" >/dev/null 2>&1; }
 asked() { case " $targets " in *" $1 "*) ;; *) false ;; esac; }
 
+as_root() { if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo "$@"; fi; }
+
+# apt_get ARGUMENT...: waits while another apt runs, as it does soon after a boot.  apt's own DPkg::Lock::Timeout covers
+# neither the lock of its lists nor that of its downloads.
+apt_get() {
+	awaited=
+	until messages=$(as_root env LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get -qq "$@" 2>&1 >/dev/null); do
+		busy=$(printf '%s\n' "$messages" | grep 'Could not get lock') || { printf '%s\n' "$messages" >&2; exit 1; }
+		[ "$busy" = "$awaited" ] || echo "bootstrap.sh: waiting for another apt: ${busy#E: }" >&2
+		awaited=$busy
+		sleep 2
+	done
+	[ -z "$messages" ] || printf '%s\n' "$messages" >&2
+}
+
+install_missing() {
+	missing=
+	for package; do
+		dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing="$missing $package"
+	done
+	[ -n "$missing" ] || return 0
+	[ "$(id -u)" -eq 0 ] || have sudo || { echo "bootstrap.sh: run me as root, or install sudo, to get$missing" >&2; exit 1; }
+	echo "bootstrap.sh: installing$missing" >&2
+	apt_get update
+	# shellcheck disable=SC2086  # a list of words
+	apt_get install -y --no-install-recommends $missing
+}
+
 targets=${*:-all}
-# The gcc of Debian 12 and 13 is too old for netflock, but brings the linker and the archiver.
+# Even a gcc that is too old for netflock brings the linker and the archiver.
 packages='gcc make pkg-config libc6-dev libhiredis-dev libargtable2-dev libssl-dev'
+# This is installed only if the Makefile chooses it, for lack of GCC 16.
+clang='clang-22'
 # redis-tools holds the server too (redis-check-rdb is the same program), and no daemon is installed and started.
 server='redis-tools'
 quick="$server bats jq gojq libcmocka-dev python3 python3-redis python3-portalocker mandoc mount procps strace tzdata zsh"
@@ -27,7 +57,7 @@ full='ansible-core'
 if asked demo; then packages="$packages $server"; fi
 if asked static; then packages="$packages musl-tools dpkg-dev"; fi
 if asked check-offline; then packages="$packages libcmocka-dev"; fi
-if asked deb; then packages="$packages build-essential debhelper libcmocka-dev"; fi
+if asked deb; then packages="$packages build-essential clang-22 debhelper libcmocka-dev"; fi
 if asked check-packages; then packages="$packages musl-tools dpkg-dev mmdebstrap mount"; fi
 if asked check-readme || asked check-sid; then packages="$packages mmdebstrap mount"; fi
 if asked check-arm64; then packages="$packages clang-22 e2fsprogs qemu-system-arm"; fi
@@ -43,42 +73,33 @@ if asked check || asked test; then
 fi
 if asked suite || asked mutants || asked soak || asked check-gvisor; then packages="$packages $suite"; fi
 if asked suite || asked check-all; then packages="$packages $full"; fi
-if asked asan || asked tsan || asked check-sanitizers || asked check-all; then packages="$packages $suite"; fi
+if asked asan || asked tsan || asked check-sanitizers || asked check-all || asked VARIANT=asan || asked VARIANT=tsan; then
+	packages="$packages $suite" clang="$clang libclang-rt-22-dev"
+fi
 if asked valgrind; then packages="$packages $suite valgrind libc6-dbg"; fi
 if asked fuzz; then packages="$packages clang-22 libclang-rt-22-dev"; fi
 if asked lint; then packages="$packages $lint"; fi
 
 if ! have dpkg-query || ! have apt-get; then
 	if have make && have pkg-config && pkg-config --exists hiredis argtable2; then exec make "$@"; fi
-	cat >&2 <<-'EOF'
-	bootstrap.sh: this is no Debian or Ubuntu; install these by hand, then run make:
-	    dnf install  gcc make pkgconf hiredis-devel argtable-devel openssl-devel openssl redis bats jq libcmocka-devel python3 python3-redis python3-portalocker spin mandoc strace iproute2 nftables zsh fish bash-completion
-	    apk add      build-base pkgconf hiredis-dev argtable2-dev openssl-dev openssl redis bats jq cmocka-dev python3 py3-redis py3-portalocker spin mandoc strace iproute2 nftables zsh fish bash-completion
-	    brew install make pkg-config hiredis argtable openssl@3 redis bats-core jq cmocka python3 spin mandoc zsh fish bash-completion
-	                 (Homebrew on Linux) and, for the tests, what pip calls redis and portalocker
-	The full test suite also needs git, Node.js 26, promtool, sudo, croniter, libfaketime, ansible-core, Debian's cron and nginx, and the linters that CONTRIBUTING.md lists.
-	EOF
+	echo 'bootstrap.sh: this system has no apt; install GCC 16, make, pkg-config, hiredis, argtable2 and OpenSSL, then run make' >&2
 	exit 1
 fi
 
-missing=
-for package in $packages; do
-	dpkg-query -W -f='${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing="$missing $package"
-done
-if [ -n "$missing" ]; then
-	echo "bootstrap.sh: installing$missing" >&2
-	sudo=
-	if [ "$(id -u)" -ne 0 ]; then
-		have sudo || { echo 'bootstrap.sh: run me as root, or install sudo' >&2; exit 1; }
-		sudo=sudo
-	fi
-	$sudo apt-get update -qq
-	# shellcheck disable=SC2086  # a list of words
-	$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >/dev/null
-fi
-# Several targets, such as "clean all", must not run at the same time.
 goals=0
-for word; do case $word in *=*) ;; *) goals=$((goals + 1)) ;; esac; done
+for word; do
+	case $word in
+	CC=*) export CC="${word#CC=}" ;;
+	*=*) ;;
+	*) goals=$((goals + 1)) ;;
+	esac
+done
+# shellcheck disable=SC2086  # lists of words
+{
+	install_missing $packages
+	[ "$(make -s --no-print-directory compiler VARIANT=)" != clang-22 ] || install_missing $clang
+}
+# Several targets, such as "clean all", must not run at the same time.
 [ "$goals" -gt 1 ] || set -- -j "$(nproc)" "$@"
 echo "bootstrap.sh: make -s $*" >&2
 exec make -s "$@"

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
 # What "make static" links: hiredis, argtable2 and OpenSSL, built with musl from the distribution's own source packages, which apt
-# verifies.  What is there already is not built again.   usage: static.sh DIRECTORY    (gets lib, include, source)
+# verifies.  What is there already is not built again.   usage: CC=MUSL-COMPILER static.sh DIRECTORY    (gets lib, include, source)
 # shellcheck disable=SC2086  # lists of words
 set -eu
 mkdir -p "$1/source/apt/lists/partial" "$1/source/apt/cache/archives/partial" "$1/source/apt/sources.list.d" "$1/lib/pkgconfig" "$1/include"
@@ -55,14 +55,14 @@ have hiredis || {
 	get hiredis
 	mkdir -p "$to/include/hiredis"
 	# Debian 12's version has a function pointer of the wrong type.
-	(cd hiredis && musl-gcc -fpermissive $options -w -c alloc.c hiredis.c net.c read.c sds.c && ar qcs "$to/lib/libhiredis.a" ./*.o && cp ./*.h "$to/include/hiredis")
+	(cd hiredis && $CC -Wno-incompatible-pointer-types $options -w -c alloc.c hiredis.c net.c read.c sds.c && ar qcs "$to/lib/libhiredis.a" ./*.o && cp ./*.h "$to/include/hiredis")
 	library hiredis 0 -lhiredis
 }
 have argtable2 || {
 	get argtable2 --tar-only # Debian's own part of it is about its build
 	sed -i '1i #include <ctype.h>\n#include <string.h>' argtable2/src/arg_int.c argtable2/src/getopt.c # it forgets them
 	# It is not valid C23.
-	(cd argtable2/src && musl-gcc -std=gnu11 $options -w -DSTDC_HEADERS -DHAVE_STDLIB_H -DHAVE_STRING_H -DHAVE_STRINGS_H -DHAVE_UNISTD_H -c arg_*.c argtable2.c getopt.c getopt1.c &&
+	(cd argtable2/src && $CC -std=gnu11 $options -w -DSTDC_HEADERS -DHAVE_STDLIB_H -DHAVE_STRING_H -DHAVE_STRINGS_H -DHAVE_UNISTD_H -c arg_*.c argtable2.c getopt.c getopt1.c &&
 		ar qcs "$to/lib/libargtable2.a" ./*.o && cp argtable2.h "$to/include")
 	library argtable2 0 -largtable2
 }
@@ -70,7 +70,7 @@ have openssl || {
 	get openssl
 	cd openssl
 	# What a client of TLS 1.2 and 1.3 needs, as strict as Debian's, and its files where most systems have them.
-	CC=musl-gcc ./config --openssldir=/etc/ssl no-shared no-module no-dso no-engine no-tests no-legacy no-deprecated no-async no-comp no-secure-memory \
+	./config --openssldir=/etc/ssl no-shared no-module no-dso no-engine no-tests no-legacy no-deprecated no-async no-comp no-secure-memory \
 		no-dtls no-ssl3 no-srp no-psk no-srtp no-ct no-cms no-ts no-ocsp no-cmp no-rfc3779 no-nextprotoneg no-ui-console \
 		no-aria no-bf no-blake2 no-camellia no-cast no-dsa no-ec2m no-gost no-idea no-md4 no-mdc2 no-rc2 no-rc4 no-rmd160 no-scrypt no-seed \
 		no-siphash no-siv no-sm2 no-sm3 no-sm4 no-whirlpool -DOPENSSL_TLS_SECURITY_LEVEL=2 $options >config.log

@@ -6,7 +6,7 @@
 set -u
 shopt -s globstar
 cd "$(dirname "$0")/../.." || exit 1
-export LC_ALL=C REALGCC=gcc
+export LC_ALL=C
 build=${NETFLOCK_BUILD:-build}
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/builds.XXXXXX")
 trap 'rm -rf "$tmp"' EXIT
@@ -54,11 +54,10 @@ build() {
 	done >"$dir/failed"
 }
 
-# Where musl is the only libc, it is the compiler's.
-case $(cc -dumpmachine) in *musl*) musl=cc ;; *) musl='musl-gcc' ;; esac
-build "$tmp/musl" "$musl" &
+read -ra musl < <(make -s compiler VARIANT=static)
+build "$tmp/musl" "${musl[@]}" -static &
 case $(cc -dumpmachine) in
-*musl* | [!x]*) echo "## 32 bits: does not apply here, where the compiler has no mode for them" ;;
+[!x]*) echo "## 32 bits: does not apply here, where the compiler has no mode for them" ;;
 *)
 	# A gcc that was built without multilib cannot link for 32 bits.
 	build "$tmp/32" clang-22 -m32 -Wno-atomic-alignment

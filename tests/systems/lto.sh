@@ -10,7 +10,7 @@ trap 'rm -rf "$tmp"' EXIT
 . tests/lib/tools/tap.sh
 
 # Those distributions add -ffat-lto-objects, but others do not.
-settings=(CC=gcc CFLAGS='-O2 -flto=auto' LDFLAGS=-flto=auto VARIANT=)
+settings=(CFLAGS='-O2 -flto=auto' LDFLAGS=-flto=auto VARIANT=)
 cp -r Makefile man src tests "$tmp"
 cd "$tmp" || exit 1
 
@@ -18,7 +18,7 @@ cd "$tmp" || exit 1
 nice -n 19 make -s -k "${settings[@]}" all unit-programs >log 2>&1
 tap_result $? 'the program and all unit tests build' "$(tail -n 20 log)"
 tap_check 'there is no warning' "$(grep 'warning:' log)"
-grep -q '\.gnu\.lto_' build/obj/main.o
+grep -qE '\.(gnu\.lto_|llvm\.lto)' build/obj/main.o
 tap_result $? 'the objects are compiled for link-time optimisation'
 make -s "${settings[@]}" check-offline >log 2>&1
 tap_result $? 'make check-offline passes' "$(tail -n 20 log)"

@@ -20,21 +20,36 @@ readme_line() { readme_example start | sed 's/ *#.*//' | grep -w "$1"; }
 run_readme_line() {
 	local line
 	line=$(readme_line "$1")
-	as_user "$line" | tee /tmp/output
+	as_user "$line" 2>&1 | tee /tmp/output
 }
 
+# The README asks for nothing else.
 a_user_has_sudo_and_the_source() {
 	echo "127.0.0.1 localhost $HOSTNAME" >/etc/hosts
 	apt-get update -qq
-	apt-get install -y -qq --no-install-recommends sudo passwd
+	apt-get install -y -qq --no-install-recommends sudo
 	rm -r /var/lib/apt/lists/* # bootstrap.sh must fetch them itself
-	useradd --create-home --shell /bin/bash newcomer
+	echo 'newcomer:*:1000:1000::/home/newcomer:/bin/bash' >>/etc/passwd
+	install -d -o 1000 -g 1000 /home/newcomer
 	echo 'newcomer ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/newcomer
 	runuser --login newcomer -c "tar -xmf /srv/netflock-$version.tar.gz"
 }
 
-the_demo_runs() {
+# hold_apt_lock FILE: lock it as another apt does, until /tmp/output names it.
+hold_apt_lock() {
+	exec 3< <(perl -MFcntl -e 'open(my $file, ">>", $ARGV[0]) or die;
+		fcntl($file, F_SETLKW, my $lock = pack("s x30", F_WRLCK)) or die;
+		syswrite(STDOUT, "locked\n");
+		sleep 1 while system("grep", "-qs", "waiting.*$ARGV[0]", "/tmp/output")' "$1")
+	read -r <&3
+	exec 3<&-
+}
+
+the_demo_waits_for_another_apt_and_runs() {
+	local lock
+	for lock in /var/lib/apt/lists/lock /var/lib/dpkg/lock-frontend /var/cache/apt/archives/lock; do hold_apt_lock "$lock"; done
 	run_readme_line demo
+	[ "$(grep -c '^bootstrap.sh: waiting for another apt' /tmp/output)" = 3 ]
 	grep 'orders begins' /tmp/output
 }
 
@@ -100,7 +115,7 @@ for release in ${RELEASES:-bookworm trixie}; do
 	unpack_source
 	new_system
 	step a_user_has_sudo_and_the_source || continue
-	step the_demo_runs
+	step the_demo_waits_for_another_apt_and_runs
 	step the_quick_tests_pass
 	step the_quick_tests_pass_without_user_namespaces
 	step the_quick_tests_pass_as_root_in_a_container

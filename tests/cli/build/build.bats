@@ -66,6 +66,22 @@ assert_installs_what_was_built() {
 	done
 }
 
+@test "make: without CC, the compiler is a recent cc, or else gcc-16, or else clang-22" {
+	local row versions name
+	mkdir "$tree/bin"
+	# The major versions of cc and of gcc-16, where 0 stands for a missing program.
+	for row in '16 16 cc' '17 0 cc' '15 16 gcc-16' '12 0 clang-22' '0 0 clang-22'; do
+		read -ra versions <<<"$row"
+		for name in cc gcc-16; do
+			printf '#!/bin/sh\nexec %s -undef -U__GNUC__ -D__GNUC__=%s "$@"\n' "$(command -v cc)" "${versions[0]}" |
+				install /dev/stdin "$tree/bin/$name"
+			versions=("${versions[@]:1}")
+		done
+		assert_equal "$(PATH=$tree/bin:$PATH make_it compiler)" "${row##* }" "$row"
+	done
+	assert_equal "$(make_it compiler CC=./cc)" ./cc
+}
+
 @test "make install and uninstall: the folders are those that make was given, unless they are given again" {
 	local root=$BATS_TEST_TMPDIR/root
 	make_it CC=./cc PREFIX='/my place' DATADIR=/data

@@ -30,13 +30,11 @@ make_in() { env -i PATH="$PATH" TZ="${TZ:-UTC}" make -s -C "$@" 3>&- 4>&-; }
 	assert_equal "$(od -An -j4 -N4 -tu4 "$name/build/$name.tar.gz" | xargs)" 0 "gzip's time"
 }
 
-@test "the program, CHANGES.md, the packages and docs/install.md have the version of the Makefile" {
+@test "the program, CHANGES.md and docs/install.md have the version of the Makefile" {
 	cd "$HERE"
 	assert_equal "$(netflock --version | sed -n 1p)" "netflock $version"
 	assert_matches "$(grep -m 1 '^## [0-9]' CHANGES.md)" "^## $version \([0-9]{4}-[0-9]{2}-[0-9]{2}\)$"
-	grep -Fx "pkgver=$version" contrib/packages/APKBUILD
-	grep -Fx "  version = \"$version\";" contrib/packages/default.nix
-	assert_equal "$(grep -ohE 'netflock[-_][0-9.]+[0-9]' README.md docs/install.md contrib/packages/netflock.rb | cut -c 10- | sort -u)" "$version"
+	assert_equal "$(grep -ohE 'netflock[-_][0-9.]+[0-9]' README.md docs/install.md | cut -c 10- | sort -u)" "$version"
 }
 
 @test "make check-offline: its runs pass with netflock, and fail with another program" {

@@ -41,18 +41,18 @@ build/bench: $(filter-out %/floor.c,$(wildcard tests/systems/bench/*.c)) tests/s
 build/bench-floor: tests/systems/bench/floor.c | build/tools
 	$(CC) $(language) -O2 $(warnings) -o $@ $<
 build/bench-floor-static: tests/systems/bench/floor.c | build/tools
-	musl-gcc $(language) -O2 $(warnings) -static -no-pie -s -o $@ $<
+	$(musl_cc) $(language) -O2 $(warnings) -static -no-pie -s -o $@ $<
 # $(call build_release,FOLDER,SETTINGS): the released commit $*, built by its own Makefile.
 # That Makefile does not quote CURDIR, which only shortens the paths in debugging information.
 build_release = if [ -e .git ] && git cat-file -e '$*^{commit}' 2>/dev/null; then \
 		rm -rf $1/$* && mkdir -p $1/$* && git archive $* | tar -xm -C $1/$* && \
-		env $(addprefix -u ,MAKEFLAGS MAKELEVEL VARIANT $(given)) make -s -C $1/$* CURDIR=. $2; \
+		env $(addprefix -u ,MAKEFLAGS MAKELEVEL VARIANT $(given)) make -s -C $1/$* CURDIR=. CC=$(call quote,$(CC)) $2; \
 	else echo '$1: git cannot find commit $*, so its compatibility tests will fail; use a full clone' >&2; fi
 # The compatibility tests do without optimisation to save time.  The benchmark needs the flags of the program that it measures.
 build/released/%/build/netflock:
 	@$(call build_release,build/released,CFLAGS=-O0)
 build/optimised/%/build/netflock:
-	@$(call build_release,build/optimised,CC=$(call quote,$(CC)) CFLAGS=$(call quote,$(CFLAGS)))
+	@$(call build_release,build/optimised,CFLAGS=$(call quote,$(CFLAGS)))
 build/promtool:
 	@sh tests/lib/tools/promtool.sh $@ || echo '$@: cannot fetch promtool, so cli/operator/prometheus will fail; put one on PATH' >&2
 build/cron:

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2016  # the caller sets $version and $release; text for another shell
-# Runs the steps of a test script in minimal Debian systems that mmdebstrap(1) makes.  Needs root, a Debian mirror and micromamba.
+# Runs the steps of a test script in minimal Debian systems that mmdebstrap(1) makes.  Needs root and a Debian mirror.
 # Source it at the top of the source tree, with $version set.  Call systems_setup, and then for each $release:
 # unpack_source, new_system, and step for each step.  End with tap_finish.
 #
-# Environment: DEBIAN_MIRROR; CACHE, by default build/packages, which keeps the bare systems and what apt has downloaded.
+# Environment: DEBIAN_MIRROR, with DEBIAN_MIRROR-security beside it; CACHE, by default build/packages, which keeps the bare systems
+# and what apt has downloaded.
 # shellcheck source=tests/lib/tools/tap.sh
 . tests/lib/tools/tap.sh
 
@@ -25,18 +26,20 @@ unpack_source() {
 	tar -xmf "build/netflock-$version.tar.gz" -C "$work/$release" || exit
 }
 
-# A bare system of $release in $work/system.  Only sid has a compiler of its own that is new enough.
+# A bare system of $release in $work/system.  Like an installed one, it has the security archive, which has Debian 12's clang 22.
 new_system() {
+	local mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
+	local sources=("deb $mirror $release main")
+	[ "$release" = sid ] || sources+=("deb $mirror-security $release-security main")
 	if [ ! -e "$cache/$release.tar" ]; then
 		mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --aptopt='Acquire::Check-Valid-Until "false"' \
-			"$release" "$work/new.tar" "${DEBIAN_MIRROR:-http://deb.debian.org/debian}" || exit
+			"$release" "$work/new.tar" "${sources[@]}" || exit
 		mv "$work/new.tar" "$cache/$release.tar"
 	fi
 	rm -rf --one-file-system "$work/system"
 	mkdir "$work/system"
 	tar -xf "$cache/$release.tar" -C "$work/system" || exit
 	cp /etc/resolv.conf "$work/system/etc"
-	[ "$release" = sid ] || tests/lib/tools/toolchain.sh "$work/system" "$cache/toolchain" || exit
 }
 
 # step NAME: run the script in the system with the arguments VERSION and NAME.  Its mounts and processes end with it.

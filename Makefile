@@ -9,7 +9,7 @@ endef
 ifneq ($(shell uname -s),Linux)
 $(error netflock needs Linux, and this system is $(shell uname -s))
 endif
-VERSION    := 2.0.0
+VERSION    := 3.0.0
 PACKAGES   := hiredis argtable2
 # "make install" takes the variant that the last "make" or "make static" has built.
 last       := build/last

@@ -534,7 +534,7 @@ def judge_overlaps(scene, amnesia, metronome, tap):
 
 def judge_cache(scene, pairs, metronome, tap):
     def is_exposed(run):
-        """On a busy host, a job subscribes late (docs/internals/limits.md).  Only the measured delay is allowed."""
+        """On a busy host, a job subscribes late (docs/guarantees.md, "Data loss").  Only the measured delay is allowed."""
         taken = checker.taken_at(run, scene.runs, scene.amnesia)
         if taken is None:
             return False

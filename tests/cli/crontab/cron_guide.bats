@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=crontab,docs
-# The commands of docs/cron.md do what the page says, and so do the steps of "Moving jobs to --crontab" in docs/install.md.
+# The commands of docs/cron.md do what the page says, and so do the steps of "Moving jobs to --crontab" in CHANGES.md.
 # tests/systems/guest/cron_guide.bats repeats the set-up with Debian's own packages.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load ../../lib/bats/common
@@ -88,8 +88,7 @@ use_shop() {
 dump_fails() { stub dump 'echo no database >&2; exit 3'; }
 health_of() { netflock status --json "$1" | jq -r '.[].health'; }
 
-@test "the copy of a crontab is listed as shown" {
-	local text
+@test "the copy of a crontab is listed, and a wrong line is named" {
 	use_calendar
 	cd "$BATS_TEST_TMPDIR/home"
 	shown file >old
@@ -97,13 +96,58 @@ health_of() { netflock status --json "$1" | jq -r '.[].health'; }
 	stub dump
 	succeeds "$(step_of copy)"
 	at 0 3 5
-	text=$(block dry-run)
-	succeeds "$(prompted "$text")"
-	assert_output "$(sed -E "1d; s/[0-9-]{10}/$(date -ud "@$BEGAN" +%F)/" <<<"$text")"
+	succeeds "$(block dry-run)"
+	assert_output_matches '^shop/orders .* next: +[0-9-]+ 03:10 UTC.shop/backup .* next: +[0-9-]+ 03:15 UTC$'
 	echo '61 * * * * late' >>shop.cron
-	typed "$(prompted "$text")"
+	typed "$(block dry-run)"
 	assert_status 78
 	assert_stderr_matches 'shop.cron:5: '
+}
+
+@test "a line that raises a false alarm does not in its rewritten form, which still shows a failure" {
+	local rows row lines
+	mapfile -t rows < <(sed -n '/^<!-- table: quiet-lines/,/^#/ s/^| `\(.*\)` | `\(.*\)` |$/\1\t\2/p' "$PAGE" | tr -d '\\')
+	assert_equal "${#rows[@]}" 2 rows
+	use_shop
+	for row in "${rows[@]}"; do
+		IFS=$'\t' read -ra lines <<<"$row"
+		$R FLUSHALL
+		rm -f job
+		install_file "$(printf '# netflock: %s\n* * * * * %s\n' before "${lines[0]}" after "${lines[1]}")"
+		cron_at 1 4 0 "$(step_of pass | sed 's/netflock --crontab/flock job.lock &/; $!d')"
+		assert_equal "$(health_of shop/before) $(health_of shop/after)" 'failed ok' "$row"
+		printf '#!/bin/sh\nexit 1\n' | install /dev/stdin job
+		cron_at 1 4 1
+		assert_equal "$(health_of shop/after)" failed "$row"
+	done
+}
+
+@test "the PATH of the pass reaches only the jobs for which the file sets none" {
+	use_shop
+	install_file $'* * * * * echo "$PATH" >inherited\nPATH=/own:/bin\n* * * * * echo "$PATH" >own'
+	cron_at 1 4 0
+	assert_equal "PATH=$(<inherited)" "$(step_of pass 1)"
+	assert_equal "$(<own)" /own:/bin
+}
+
+@test "a plain line that fails in silence raises an alarm, but causes no mail" {
+	use_shop
+	rm mail
+	install_file '* * * * * exit 1'
+	cron_at 1 4 0
+	assert_silent
+	[ ! -e mail ]
+	run -1 netflock status -q --check shop
+}
+
+@test "in a long outage, each pass has output for cron to mail while a job is due or within its grace" {
+	local row
+	use_shop
+	for row in '20 69 1' '21 69 1' '27 0 0'; do
+		at 1 3 "${row%% *}" 55 # a pass keeps trying until second 54
+		as_cron "NETFLOCK_URL=unix://$PWD/down"$'\n'"$(step_of pass)"
+		assert_equal "${row%% *} $status $(grep -c 'cannot connect' <<<"$stderr")" "$row" 'minute, status and errors'
+	done
 }
 
 # pass_on HOST: the line of the pass, with that host name.
@@ -239,11 +283,11 @@ backup_runs() {
 	assert_equal "$(health_of shop/backup)" failed
 }
 
-# The job of the recipe, but due every minute.  old_line and new_line MINUTE are hosts before and after their move.
+# The job of the README, but due every minute.  old_line and new_line MINUTE are hosts before and after their move.
 every_minute() { sed 's/15 3 \* \* \*/* * * * */g'; }
-old_line() { cron_at 1 0 "$1" "$(PAGE=$HERE/docs/recipes.md block same-minute | every_minute)"; }
+old_line() { cron_at 1 0 "$1" "$(PAGE=$README block cron-line | every_minute)"; }
 new_line() { cron_at 1 0 "$1"; }
-upgrade_step() { PAGE=$HERE/docs/install.md block "$1"; }
+upgrade_step() { PAGE=$HERE/CHANGES.md block "$1"; }
 # The hosts already make passes, with a file that does not have the job yet.
 before_the_move() {
 	use_calendar

@@ -57,29 +57,6 @@ standby_pass() { # TAKEOVERS
 	assert_equal "$(asked 'enlist .* delay')" "$DELAYS" 'delayed batches'
 }
 
-check_stall() { # STEP
-	local request=$(($1 * 2 * BATCH - BATCH))
-	prepare_edit $((2 * BATCH))
-	proxy "enlist#$request => forward; hold $PWD/stopped"
-	clock 03:17
-	begin_edit
-	wait_until asked_at_least enlist "$request"
-	stop_process "$PID"
-	touch stopped
-	standby_pass 1
-	assert_noted 'b 02 03:17'
-	kill -CONT "$PID"
-	finish
-	clock 03:18
-	on_host a
-	on_host b
-	assert_active b
-	assert_noted 'b 02 03:17'
-	assert_equal "$(watched | wc -w)" "$JOBS" 'watched jobs'
-	assert_alarms
-}
-@test "a standby takes over from a host that stalls while it imports them" { check_stall 2; }
-
 @test "a standby takes over from a host that stalls while it imports the renamed jobs" {
 	local request=$((3 * BATCH)) # after two batches of exports and one of imports
 	prepare_edit $((2 * BATCH))

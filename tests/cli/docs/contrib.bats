@@ -47,11 +47,11 @@ unit_ends() { start_unit a "$1" && ends a "$2"; }
 
 @test "systemd: the units have the times and commands of the recipes, and each timer makes up for a missed start" {
 	local minute hours unit
-	read -r minute hours _ < <(block same-minute | tail -n 1)
+	read -r minute hours _ < <(readme_example cron-line | tail -n 1)
 	assert_equal "$(setting nightly.timer OnCalendar)" "*-*-* 0$hours:$minute"
 	read -r minute hours _ < <(block once-a-day | tail -n 1)
 	assert_equal "$(setting daily.timer OnCalendar)" "*-*-* 0${hours/-/..0}:0$minute"
-	assert_equal "$(setting nightly.service ExecStart)" "$(command_in same-minute | sed 's/^netflock/& -v -E 0/')"
+	assert_equal "$(setting nightly.service ExecStart)" "$(PAGE=$README command_in cron-line | sed 's/^netflock/& -v -E 0/')"
 	assert_equal "$(setting daily.service ExecStart)" "$(command_in once-a-day | sed 's/^netflock/& -v -E 0/')"
 	for unit in nightly daily; do assert_equal "$(setting $unit.timer Persistent)" true; done
 	for unit in nightly daily leader; do assert_equal "$(setting $unit.service KillMode)" mixed; done

@@ -16,11 +16,8 @@ UNATTENDED=(
 	'from_recipes schema 1'
 	'from_recipes schema 2'
 	'from_recipes deploy'
-	'from_recipes deploy-newest'
 	'from_recipes gpu'
-	'from_recipes licences'
 	'from_recipes cronlock'
-	'from_recipes consul'
 	'from_client inside-docker-run'
 	'from_client inside-docker-exec'
 	'from_client inside-ssh'
@@ -33,7 +30,6 @@ UNATTENDED=(
 SCHEDULED=(
 	'from_help run'
 	'from_readme cron-line'
-	'from_recipes same-minute'
 	'from_recipes pipefail'
 	'from_recipes once-a-day'
 	'from_cron_d nightly'
@@ -56,7 +52,7 @@ from_script() { echo "'$HERE/contrib/$1' ./serve"; }
 # start_examples SETTING ROW...: start them without a server. Each has this line in its netflock.conf, and its own locks.
 start_examples() {
 	local name row text conf
-	for name in backup report dump make-report sync-files manage.py import-orders deploy train solver sync; do
+	for name in backup report dump make-report sync-files manage.py import-orders deploy train sync; do
 		stub "$name" 'echo "$HOST" >>worked'
 	done
 	for name in serve mail mail-report; do stub "$name"; done

@@ -132,16 +132,6 @@ references() { grep -ohE '\bXr netflock[^ ]* [^ ]+' "$@" | cut -d ' ' -f 2-; }
 	release_holder
 }
 
-@test "scripts: whether it is running" {
-	as_shell "$(manual_example running)"
-	assert_status 0
-	assert_silent
-	hold nightly
-	as_shell "$(manual_example running)"
-	assert_output "wait until it is over"
-	release_holder
-}
-
 @test "when things fail: no command is 127 or 126 before any server is asked" {
 	try -u unix:///nonexistent/socket "$lock" -- no-such-command
 	assert_status 127

@@ -159,22 +159,3 @@ in_own_system() {
 	as_shell "$(block cronlock)"
 	assert_status 3
 }
-
-@test "consul lock: two run in a shell, the third waits or gives up with status 1, and input and status are passed on" {
-	local host
-	slow sync
-	stub mail-report 'echo "$NETFLOCK_HELD $(cat)"'
-	for host in a b; do
-		start "$host" "$(block consul)"
-		runs "$host"
-	done
-	as_shell "$(block consul | sed s/10m/200ms/)"
-	assert_status 1
-	assert_stderr_matches 'gave up'
-	start c "echo input | $(block consul)"
-	wait_for_waiters 1 service/sync
-	completes a 3
-	completes c
-	completes b 4
-	assert_equal "$(<"$OUT")" '1 input'
-}

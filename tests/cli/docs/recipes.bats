@@ -19,7 +19,7 @@ calls() {
 @test "same minute: the first host runs the job, which is overdue after its removal, until it is retired" {
 	local text
 	use_calendar
-	text=$(block same-minute)
+	text=$(here "$(readme_example cron-line)")
 	stub backup
 	calls 1 3 0 "$text"
 	calls 1 3 75 "$text"
@@ -108,12 +108,15 @@ calls() {
 }
 
 @test "deploy queue: one waiter is enough for the newest version" {
+	local -x VERSION=newest
+	local text
+	text=$(block deploy | sed "s/ -v / $(grep -o -e '--if-waiting [^`]*' "$PAGE") /")
 	slow deploy
-	start a "$(block deploy-newest)"
+	start a "$text"
 	runs a
-	start b "$(block deploy-newest)"
+	start b "$text"
 	wait_for_waiters 1 deploy
-	start c "$(block deploy-newest)"
+	start c "$text"
 	ends c
 	completes a
 	completes b
@@ -147,19 +150,6 @@ calls() {
 	assert_equal "$(sort "$STUBS"/a?.gpu | xargs)" '0 1 2 3'
 	for job in a3 a5 a1 a2 a4 b1; do completes "$job"; done
 	cmp "$STUBS/a3.gpu" "$STUBS/a5.gpu"
-}
-
-@test "licences: a fourth job waits, even if the program goes into the background" {
-	local host
-	slow work
-	stub solver './work &'
-	for host in a b c; do
-		start "$host" "$(block licences)"
-		runs "$host"
-	done
-	start d "$(block licences)"
-	wait_for_waiters 1 licence/solver
-	for host in b d a c; do completes "$host"; done
 }
 
 @test "maintenance: a held lock keeps a job out until it is released" {

@@ -69,6 +69,23 @@ confirmed() { run in_place python3 -S "$TESTS/lib/tools/pty.py" 'expect:y/N' 'se
 	assert_equal "$(netflock status --names)" ''
 }
 
+@test "incident: a failed job is listed, its crontab is paused, and a rerun ends the alarm" {
+	printf '%s\n' '# netflock: backup' '0 0 29 2 * ./backup' >"$STUBS/shop.cron"
+	local -x HOME=$STUBS
+	netflock --crontab "$STUBS/shop.cron" shop
+	stub backup 'exit 3'
+	as_shell "$(here "$(incident 13)")"
+	as_shell "$(incident 11)"
+	assert_status 1
+	assert_output_matches '^shop/backup: failed'
+	as_shell "$(incident 12)"
+	assert_output_matches 'shop/backup: paused'
+	stub backup
+	as_shell "set -e; $(here "$(incident 13)")
+netflock --resume shop; $(incident 11)"
+	assert_status 0
+}
+
 @test "incident: a Python lock is shown and freed" {
 	$R SET report 0cc175b9c0f1b6a831c399e269772661
 	as_shell "$(incident 9)"

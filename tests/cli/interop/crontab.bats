@@ -40,6 +40,29 @@ assert_same_jobs() {
 	assert_same_jobs
 }
 
+has_made_pass() { [ "$(fleet '.hosts[].role')" = active ] && [ "$(wc -l <"$STARTS")" -ge "$1" ]; }
+# run_loop STARTS: stop it after its first pass, when so many jobs have started in all.
+run_loop() {
+	background "$NETFLOCK" --crontab "$FILE" --as-cron --loop shop
+	wait_until has_made_pass "$1"
+	kill "$PID"
+	finish
+	assert_status 0
+}
+
+@test "a loop is restarted with this version, and then with the release again, and no due time is lost or repeated" {
+	local step side minute notes
+	crontab "$(entry named '* * * * *')" '* * * * * flock -n file ./note plain'
+	for step in 'old 15 2' 'new 15 2' 'new 16 4' 'old 16 4' 'old 17 6'; do
+		read -r side minute notes <<<"$step"
+		clock "03:$minute"
+		$side run_loop "$notes"
+	done
+	assert_noted {named,plain}' 02 03:'{15,16,17}
+	old assert_alarms
+	assert_same_jobs
+}
+
 check_roster() { # WRITER READER
 	local fields=(HKEYS 'netflock:{shop/}:freed:#roster') before
 	crontab "$(entry kept @yearly)" "$(entry gone @yearly)"

@@ -109,7 +109,7 @@ class PythonRedisLock:
 
 
 class Redilock:
-    """What redilock.DistributedLock sends.  It always has a ttl, and cannot renew."""
+    """What redilock.DistributedLock sends.  It always has a ttl."""
 
     INTERVAL = 0.25
     RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0"

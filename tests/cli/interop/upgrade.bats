@@ -1,10 +1,10 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=docs,releases plain-only
-# The newest upgrade table in CHANGES.md, on jobs that the last release has run.  Its rows about Sentinels and DNS need
-# more machines, and are in faults/sentinel and faults/network.
+# The newest upgrade table in CHANGES.md, on jobs that the last release has run.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031
 load ../../lib/bats/common
+load ../../lib/bats/several
 load released
 
 setup() {
@@ -16,6 +16,10 @@ setup() {
 	# "netflock" is the program that "old" or "new" has chosen.
 	printf '#!/bin/sh\nexec "$NETFLOCK" "$@"\n' >bin/netflock
 	chmod +x bin/netflock
+}
+teardown() {
+	nodes_end
+	common_teardown
 }
 
 # The job is the script FILES.
@@ -66,6 +70,33 @@ assert_step() {
 	$R ACL DELUSER jobs >/dev/null
 }
 
+@test "a user behind Sentinels gets WAIT, and a URL loses the Sentinels that no longer exist" {
+	with_replicas
+	on a ACL SETUSER jobs reset on nopass '~*' '&*' +@all -wait
+	on x ACL SETUSER default '-sentinel|master'
+	node_kill y
+	node_kill z
+	write_job "REDISCLI_AUTH=any netflock -u $NETFLOCK_URL --user jobs --connect-timeout $(lasting 1000)ms \$lock echo ran"
+	assert_results '0 ran' '(69|77) '
+	assert_in_table +wait
+	assert_in_table '+sentinel\|master'
+	on a ACL SETUSER jobs +wait
+	on x ACL SETUSER default '+sentinel|master'
+	assert_results '0 ran' '0 ran'
+	node_kill b
+	assert_results '0 ran' '69 '
+	assert_step "s/$(addresses x y z)/$(addresses x)/" '0 ran'
+}
+
+@test "a call that must give up within 5 s of a lookup that hangs gets a connect timeout" {
+	needs_preload
+	write_job "LD_PRELOAD=$TOOLS/nameshim.so timeout $(stretch 8000)e-3 netflock -u redis://hangs \$lock true"
+	assert_results '69 ' '124 '
+	finds 'netflock doctor --show-config' 'connect-timeout .* default'
+	assert_in_table '--connect-timeout 5s'
+	assert_step 's/ -u / --connect-timeout 5s&/' '69 '
+}
+
 @test "a scheduled job whose lock must be free soon after its host's death gets a ttl" {
 	write_job 'netflock --schedule @daily $lock-$$ printenv NETFLOCK_TTL_MS'
 	assert_results '0 30000$' '0 300000$'
@@ -80,7 +111,11 @@ assert_step() {
 	assert_in_table '-v'
 	assert_matches "$(old netflock -v "$lock" -c 'sleep 600 >log 2>&1 & echo $! >pid; exit 1' 2>&1)" 'left processes behind'
 	kill "$(<pid)"
-	assert_step 's/sleep 600/setsid &/' '0 0'
+	assert_in_table 'setsid -f'
+	write_job 'netflock $lock -c "setsid -f sh -c \"echo \\\$\\\$ >pid; exec sleep 600\" >log 2>&1; exit 1"' \
+		'netflock -w 5 $lock true; result=$?' 'until [ -s pid ]; do :; done; kill $(cat pid); rm pid; echo $result'
+	rm pid
+	assert_results '0 0' '0 0'
 }
 
 @test "a script that locks a file by two spellings loses the inner lock" {

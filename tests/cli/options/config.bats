@@ -153,8 +153,9 @@ refused() {
 	$R ACL DELUSER u >/dev/null
 }
 
-@test "the comments in the manual end where it says" {
-	manual_example comments >"$file"
+@test "a comment ends a value, but not a reason without quotes" {
+	printf '%s\n' 'ttl = 2 minutes  # a comment' 'prefix = team#1  ; a comment' 'user = "backup"  # a comment' \
+		'reason = fix #12 ; all of this is the reason' >"$file"
 	REDISCLI_AUTH=s3cret try doctor --show-config
 	assert_output_line "ttl +2 minutes +$file:1"
 	assert_output_line "prefix +team#1 +$file:2"

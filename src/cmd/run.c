@@ -21,7 +21,7 @@ struct run {
 	const struct options_typed *typed;
 	struct job_spec spec;
 	struct job job;
-	bool deferred;		    /* rules.md: a deferred lookup */
+	bool deferred;		    /* see preflight_defer_lookup() */
 	struct failure failure;	    /* why the command was not started */
 	struct front_result result; /* or else how it has ended */
 	struct report report;

@@ -4,6 +4,10 @@
  * Each asks the server who has the lock by that token, and acts on that one
  * attempt only: whoever gets the lock meanwhile is left alone, even with the
  * same token.
+ *
+ * A script calls netflock anew for each step, so any process with the token may
+ * do this.  A renewal covers all names of the lease, and never shortens it.
+ * Releasing the lease of a command is a reset.
  */
 #include <inttypes.h>
 #include <string.h>

@@ -199,7 +199,7 @@ say_hello(struct visit *v)
 	int64_t begin = deadline_now(), start = begin, previous;
 	enum result r;
 
-	/* rules.md: a slow lookup */
+	/* A lookup can postpone the timeout (url/addresses.h). */
 	do {
 		previous = start;
 		q.deadline = start + v->doctor->connect_ns;

@@ -20,7 +20,10 @@
  * before the end, if the last answer is older than that.
  */
 #define LAST_ASK (500 * DEADLINE_MS)
-/* rules.md: waiters look again */
+/*
+ * If the lock can move to another server, a waiter asks this often, because its
+ * subscription may be on a master that has been replaced.
+ */
 #define MOVED_ASK (2000 * DEADLINE_MS)
 /* The interval of patience.busy grows with the wait, between these. */
 #define BUSY_FIRST (100 * DEADLINE_MS)
@@ -49,7 +52,6 @@ struct pursuit {
 	const char *skip;  /* why it gives up, for the summary; or NULL */
 };
 
-/* rules.md: a slow lookup */
 static int64_t
 resolved_at(const struct pursuit *p)
 {

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The locks that a name stands for: that of the name itself, and that of its
- * alias if it has one (rules.md: an alias).  The alias is the resolved path,
- * which is the name that a descriptor of that file locks.
+ * alias if it has one.  The alias is the resolved path, which is the name that
+ * a descriptor of that file locks.  A request acquires it as with --with.  The
+ * literal name stays, because it has the job's health, and excludes the hosts
+ * on which it resolves differently.  For status, reset and a token, a name
+ * includes the clients of its alias, unless the server refuses the two keys
+ * together.
  *
  * A dead mount delays these functions until UNTIL.  From then on, no path is
  * resolved in this process.

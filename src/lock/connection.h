@@ -28,7 +28,7 @@ struct connection {
  */
 struct session_settings connection_settings(
     const struct connection *c, int64_t io_ns);
-/* For the sessions of a lease of TTL_NS (rules.md: a name that moves). */
+/* For the sessions of a lease of TTL_NS (redis/topology/relocation.h). */
 void connection_follow_name(struct session_settings *settings, int64_t ttl_ns);
 /* Whether both lead to the same locks.  Each has a single URL. */
 bool connection_is_same(const struct connection *a, const struct connection *b);

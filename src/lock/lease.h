@@ -16,11 +16,16 @@ int64_t lease_with_slew_ms(int64_t ms);
 /* The time to live that the server gets. */
 int64_t lease_server_ms(const struct lock_request *want);
 
-/* rules.md: a scheduled job outlasts a reboot.  WANT has no aliases yet. */
+/*
+ * Lengthen the default lease of a scheduled job, so that it survives a reboot
+ * of the server.  Nobody needs its lock before the next due time, except for a
+ * retry or under another name.  WANT has no aliases yet.
+ */
 void lease_cover_schedule(struct lock_request *want);
 /*
- * rules.md: a default lease covers a failover.  Returns whether the server must
- * be told, because lease_server_ms() has changed.
+ * Lengthen a default lease before the command starts, because the default
+ * failover of Sentinels or a cluster outlasts 30 s.  Returns whether the server
+ * must be told, because lease_server_ms() has changed.
  */
 bool lease_cover_failover(
     struct lock_request *want, const struct failover *failover);

@@ -81,8 +81,10 @@ late_until(const struct job *job)
 }
 
 /*
- * rules.md: detached children.  Returns whether to ask again: once, even with
- * the same chain, because the job and its keeper may have ended meanwhile.
+ * Returns whether to repeat a request that was refused as nested, without the
+ * ancestors that do not wait for us (base/os/ancestry.h).  It is repeated once,
+ * even with the same chain, because the job and its keeper may have ended
+ * meanwhile.
  */
 static bool
 drop_detached(struct job *job, struct failure *f)
@@ -94,9 +96,9 @@ drop_detached(struct job *job, struct failure *f)
 }
 
 /*
- * rules.md: an alias.  Returns whether to ask again without the aliases,
- * because a cluster or an ACL has refused the request with F.  They are kept
- * once the server has ANSWERED, since the call may be waiting for one of them.
+ * Returns whether to ask again without the aliases, because a cluster or an ACL
+ * has refused the request with F.  They are kept once the server has ANSWERED,
+ * since the call may be waiting for one of them.
  */
 static bool
 drop_aliases(struct job *job, bool answered, struct failure *f)

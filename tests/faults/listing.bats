@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=connection,operator
-# A listing during a reshard is complete, or fails (rules.md: a complete listing).
+# A listing during a reshard is complete, or fails (redis/topology/reshard.h).
 # It scans the masters a, b and c in this order. While b is stopped, keys move behind it. The master d has no slot.
 # shellcheck disable=SC2154,SC2034,SC2030,SC2031
 load ../lib/bats/common

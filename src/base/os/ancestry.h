@@ -2,7 +2,7 @@
 /*
  * Whether the jobs that this process descends from wait for it.  If a job does
  * not, the process is detached from it, and can queue for its lock without a
- * deadlock (rules.md: detached children).
+ * deadlock.
  *
  * A process is detached if it, or an ancestor below the job's keeper, is an
  * orphan, or has started a session while its parent went on; but not if the job

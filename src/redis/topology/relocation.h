@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * An open connection follows its server's name (rules.md: a name that moves).
+ * An open connection follows its server's name, because new calls go where the
+ * name leads, while the old server may stay up.
  *
  * The name is looked up again whenever its addresses are no longer fresh.  If
  * they lack the address of the connection, a second session probes them.  None
- * of this waits, and none of it can fail a request.
+ * of this waits, and none of it can fail a request: a wrong or missing answer
+ * must not stop a job.
  *
  * Steps of use: settings.has_moved = relocation_step, for sessions (session.h).
  */

@@ -3,8 +3,10 @@
  * The addresses of one server, and the one lookup that refreshes them.
  *
  * The lookup belongs to no request, so it outlives an attempt to connect that
- * times out (rules.md: a slow lookup).  A lookup that fails leaves the old
- * addresses in place.
+ * times out: if the first name server is dead, glibc answers only after 5 s.  A
+ * default connect timeout starts when the name first has addresses, but a
+ * timeout or --wait that the user has set includes the lookup.  The old
+ * addresses are used if a lookup fails, or takes longer than ADDRESSES_PROMPT.
  *
  * The process remembers its latest answer for each name, and its children
  * inherit that.  Otherwise each new session would wait for a slow name server

@@ -490,7 +490,7 @@ inline script_acquire()
 		fi;
 		serve();
 		reply = (HAS(who) -> GRANTED : WAITS);
-		/* nobody waits for himself */
+		/* no client waits for itself */
 		assert(reply == GRANTED || !HASREC(who))
 	fi
 }

@@ -26,7 +26,8 @@ local renewal = {
   stopping = ARGV[4] == '1',  -- the work runs on although it was told to stop
 }
 
--- REPLY, with whether this server sees the holder's subscription (rules.md: a checked subscription).
+-- REPLY, with whether this server sees the holder's subscription.  A tunnel or a firewall can drop
+-- an idle connection silently, and behind a balancer the server may never see it.
 local function with_subscription(reply)
   if reply[1] ~= 'ok' then return reply end
   local is_subscribed = require('lease/subscribers').has({keys = KEYS, id = tail.id})
@@ -44,7 +45,7 @@ end
 local left = math.huge
 for _, lock in ipairs(locks) do
   left = math.min(left, lock.ends - clock.now)
-  -- Never shorten it: another process may have extended it (rules.md: by token).
+  -- Never shorten it: another process may have extended it.
   if lock.ends < renewal.ends then lock.ends, lock.tail = renewal.ends, tail end
   store.write(lock)
 end

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- reset ID FORCE BY WAITERS BACK [TOKEN RETIRE]: revoke a lease (rules.md: a reset waits), release a
--- script's lease for it (rules.md: by token), cancel the waiters, or retire the job.
+-- script's lease for it (cmd/token.c), cancel the waiters, or retire the job.
 
 local cancellations = require('queue/cancellations')
 local clock = require('storage/clock')

@@ -42,8 +42,8 @@ function finish_slow.store_superseded(lock, run, request)
   require('history/history').archive(lock.key, ended, request.keep_history)
 end
 
--- RUN could not start its command (rules.md: a failed start).  Returns false if an earlier request
--- has recorded that.
+-- RUN could not start its command (cmd/preflight.h).  Returns false if an earlier request has
+-- recorded that.
 function finish_slow.store_failed_start(run, request)
   if redis.call('GET', KEYS[1] .. ':freed:' .. request.id) then return false end
   run.state = record.ENDED

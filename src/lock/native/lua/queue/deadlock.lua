@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- The reply 'nested' if an ancestor process blocks a request, or a waiter ahead of it, so that
--- waiting would deadlock (rules.md: nobody waits for himself).
+-- waiting would deadlock.
 
 local holders = require('lease/holders')
 local now = require('storage/clock').now

@@ -49,7 +49,8 @@ local function released(run)
 end
 
 -- RUN could not start.  It claims nothing, but readers must know the job.  Its status is the job's
--- result unless the call would have been skipped (rules.md: a failed start).
+-- result unless the call would have been skipped: a deployment after the job's success harms
+-- nothing.
 local function not_started(run)
   local call = calls.read(run.schedule)
   if not call or call.definition.rule == '' then return end

@@ -45,7 +45,11 @@ void dispatch_step(
     struct dispatch *d, const struct planner_job *j, struct planner_step step);
 /* Wait until the awaited runs have started, or none gets further. */
 void dispatch_await_claims(const struct dispatch *d);
-/* Whether the pass must make another attempt (rules.md: a short outage). */
+/*
+ * Whether the pass must make another attempt, because the server is unavailable
+ * for a job that may be due (run/outage.h).  One longer attempt would delay the
+ * jobs that need no server, and those on the sound nodes of a cluster.
+ */
 bool dispatch_needs_retry(const struct dispatch *d);
 /* Print the failures of the pass.  OUTAGE: the previous one has logged one. */
 void dispatch_end(struct dispatch *d, bool outage);

@@ -130,8 +130,9 @@ apply_schedule(struct job_spec *spec, const struct options *o)
 }
 
 /*
- * rules.md: a short outage.  This time begins after the jitter, and not at the
- * due time: a timer may make up for a start that it missed long ago.
+ * How long a call outlasts an outage (run/outage.h).  This time begins after
+ * the jitter, and not at the due time: a timer may make up for a start that it
+ * missed long ago.
  */
 static int64_t
 retry_ms_of(const struct job_spec *spec, const struct options *o)

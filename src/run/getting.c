@@ -66,7 +66,12 @@ connect_time(const struct job *job, const struct job_budget *budget)
 	    ? deadline_min(budget->connect_ms, share_ms) : budget->connect_ms);
 }
 
-/* rules.md: a late start */
+/*
+ * A call with --schedule, and without -n, -w or --rerun, waits for a busy lock
+ * within its grace, because cron makes no other call for that due time.  So
+ * that waiters do not pile up, it gives up at the next due time, and at once if
+ * a run of its own job is in the way.
+ */
 static int64_t
 late_until(const struct job *job)
 {

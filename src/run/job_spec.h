@@ -23,7 +23,7 @@ enum job_unreachable { UNREACHABLE_FAIL, UNREACHABLE_WAIT, UNREACHABLE_RUN };
 struct job_waiting {
 	bool nonblock;
 	bool expects_busy; /* "nonblock" is not just a default */
-	int64_t late_ms;   /* rules.md: a late start */
+	int64_t late_ms;   /* see late_until() in run/getting.c */
 	int64_t wait_ms;   /* -1: for ever */
 	int64_t jitter_ms; /* the longest delay of the first attempt */
 	bool alone;	   /* skip the job if the lock has waiters */

@@ -2,9 +2,15 @@
 /*
  * How long a scheduled job waits for an unreachable server.
  *
- * Steps of use: outage_retry_ms() gives the limit.  To end the wait earlier
- * (rules.md: no pile of calls), begin with OUTAGE_INIT; outage_keep_waiting()
- * after each failed request; outage_end() before the command starts.
+ * A call or a pass outlasts a short outage, because the next one may be for
+ * another due time, and an error would be mailed from each host.  But cron
+ * keeps starting calls during a long outage, and one on each host is enough to
+ * run the job afterwards.  So a call gives up when the next due time has come,
+ * or if another call on its host waits for the same due time.
+ *
+ * Steps of use: outage_retry_ms() gives the limit.  To end the wait earlier,
+ * begin with OUTAGE_INIT; outage_keep_waiting() after each failed request;
+ * outage_end() before the command starts.
  */
 #ifndef RUN_OUTAGE_H
 #define RUN_OUTAGE_H
@@ -21,7 +27,7 @@ struct outage_facts {
 	bool sets_timeout; /* the user has chosen the connect timeout */
 };
 
-/* For how long attempts go on, or 0 (rules.md: a short outage).  Pure. */
+/* For how long attempts go on, or 0.  Pure. */
 int64_t outage_retry_ms(const struct outage_facts *f);
 
 struct outage {

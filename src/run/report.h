@@ -22,7 +22,7 @@ struct report {
 	const char *outcome; /* "ended", "busy", ... */
 	int status;	     /* what netflock exits with, as a shell sees it */
 	int signal;	     /* that ended command or wait; 0: none */
-	bool tolerated;	     /* rules.md: a tolerated status */
+	bool tolerated;	     /* see supervise/plan_facts.c */
 	const char *message; /* what went wrong, in words; or NULL */
 	const struct job *job;
 	const struct front_result *result; /* NULL: no command was started */

@@ -12,7 +12,7 @@
 #define INDENT "           "
 #define NEEDS_RERUN "a run by hand ends the alarm only with --rerun"
 
-/* Such a run does not count (rules.md: only its own runs). */
+/* Such a run does not count (history/settings.lua). */
 static bool
 has_succeeded_by_hand(const struct view *v)
 {

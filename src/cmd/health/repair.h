@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The advice on how to end a job's alarm (rules.md: a rerun). */
+/* The advice on how to end a job's alarm. */
 #ifndef REPAIR_H
 #define REPAIR_H
 

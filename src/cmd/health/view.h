@@ -27,7 +27,7 @@ enum view_defect {
 	VIEW_KEY_DAMAGED,  /* see lock->damaged */
 	VIEW_SCHEDULE_UNREADABLE,
 	VIEW_CLAIM_AHEAD,
-	VIEW_ZONES_DIFFER /* rules.md: one time zone */
+	VIEW_ZONES_DIFFER /* see schedule/zones.lua */
 };
 
 /* The attempt that has the last claim. */

@@ -18,7 +18,7 @@
 
 /* The exit status of a pass in which a job has failed. */
 #define CHILDREN_JOB_FAILED 1
-/* A child exits with this in place of 0 (rules.md: a tolerated status). */
+/* A child exits with this in place of 0 if its status is tolerated. */
 #define CHILDREN_JOB_TOLERATED 250
 
 /* The locks of a child, which outlives the crontab that it was started from. */

@@ -15,7 +15,7 @@ struct start {
 	char name[LIMIT_NAME + 1]; /* "shop/backup" */
 	int64_t due_ms;
 	int64_t delay_ms;    /* before it asks for the lock */
-	int64_t retry_until; /* an instant (rules.md: a short outage), or 0 */
+	int64_t retry_until; /* an instant (run/outage.h), or 0 */
 	bool repeated;	     /* an earlier pass may have a run in the queue */
 	bool awaited;	     /* it counts in the tally of the children */
 	bool last_chance;    /* the due time is lost if this run is skipped */

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-/* Plain lines that rely on a local lock (rules.md: a line with flock). */
+/*
+ * Plain lines that rely on a local lock.  A line that calls flock locks its
+ * file on one host only.  So it does not start while it runs on another host,
+ * also under the name of its counterpart (schedule/elsewhere.lua).
+ */
 #ifndef CRONTAB_FLOCK_LINE_H
 #define CRONTAB_FLOCK_LINE_H
 

@@ -20,7 +20,7 @@ struct claim_call {
 	int64_t due_ms, grace_ms;
 	int64_t expected_ms; /* by when this host calls again; 0: unknown */
 	int attempts;	     /* 0: a rerun */
-	bool one_host;	     /* rules.md: a line with flock */
+	bool one_host;	     /* see crontab/parse/flock_line.h */
 	const char *host, *programs;
 };
 

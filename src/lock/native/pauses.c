@@ -6,9 +6,10 @@
 #include "lock/native/record.h"
 
 /*
- * Whether P excuses the job's next due time (rules.md: a pause).  One from just
- * before P may have been about to be claimed.  A later call can still do that,
- * unless a due time within P has superseded it.
+ * Whether P excuses the job's next due time.  A pause must neither cause an
+ * alarm nor hide an earlier one.  A due time from just before P may have been
+ * about to be claimed.  A later call can still do that, unless a due time
+ * within P has superseded it.
  */
 static bool
 excuses(const struct snapshot_pause *p, const struct snapshot_schedule *job,

@@ -93,7 +93,12 @@ add_attempt(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 		s->attempt = (struct snapshot_result){ r->ends, r->status };
 }
 
-/* Add R as if released when it failed (rules.md: a failure shows at once). */
+/*
+ * The call of R has failed, and detached processes keep its lock.  Only the
+ * release counts and archives the run, and that may never come if a process is
+ * a service.  So the renewals report the status, and R is added as if it had
+ * been released when it failed.
+ */
 static void
 add_kept_failure(struct snapshot_summary *s, struct record r, int64_t now_ms)
 {
@@ -115,7 +120,7 @@ summary_add(struct snapshot *in, struct span text)
 
 	if (!record_parse(&r, text) || !record_is_of_job(&r, in->name))
 		return true;
-	/* rules.md: only its own runs */
+	/* It is no run of the job (history/settings.lua). */
 	if (in->schedule.known && r.due < 0)
 		return true;
 	if (!in->schedule.of_crontab && r.fence == in->schedule.last.fence)

@@ -100,7 +100,12 @@ judge_keeper_failure(const struct plan *p, struct plan_verdict *v)
 		v->outcome = PLAN_FAILED;
 }
 
-/* rules.md: a tolerated status */
+/*
+ * cron ignores the exit status, so a message about it would be a new mail.  If
+ * a plain line of --as-cron ends by itself with an ordinary failure, its status
+ * is tolerated: the job has failed, but the pass adds no message and does not
+ * fail.
+ */
 static bool
 is_tolerated(const struct plan *p, const struct plan_verdict *v)
 {

@@ -1,5 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/* The release of a job's lock, by the keeper or after a takeover. */
+/*
+ * The release of a job's lock, by the keeper or after a takeover.
+ *
+ * With "reports_late" in its policy, a run repeats its release for a minute
+ * after its end, even beyond its lease, unless its lock is lost or a shutdown
+ * has begun.  Otherwise the job would show as failed until its next due time.
+ * If the run ended within its lease, a later holder cannot have overlapped with
+ * it, and does not change its status.
+ */
 #ifndef RELEASE_H
 #define RELEASE_H
 

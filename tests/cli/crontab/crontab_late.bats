@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=crontab early
-# --crontab: a run that ends during an outage reports its result afterwards (rules.md: a late result).
+# --crontab: a run that ends during an outage reports its result afterwards (supervise/release.h).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086,SC2119
 load ../../lib/bats/common
 load ../../lib/bats/crontab

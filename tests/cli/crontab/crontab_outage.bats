@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=crontab
-# With --as-cron, a line without a comment does not depend on its lock (rules.md: an advisory lease).
+# With --as-cron, a line without a comment does not depend on its lock (lease/advisory.lua).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086,SC2119
 load ../../lib/bats/common
 load ../../lib/bats/crontab

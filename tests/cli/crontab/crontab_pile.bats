@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=crontab
-# A line whose runs hang (rules.md: a pile of runs).  protocols/operations/pile.py has the cases of the count.
+# A line whose runs hang (schedule/pile.lua).  protocols/operations/pile.py has the cases of the count.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load ../../lib/bats/common
 load ../../lib/bats/crontab

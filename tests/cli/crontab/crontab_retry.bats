@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=crontab limit=400 early
-# --crontab: a pass keeps trying while a job may be due (rules.md: a short outage).
+# --crontab: a pass keeps trying while a job may be due (run/outage.h).
 # These tests need the default timeouts.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load ../../lib/bats/common

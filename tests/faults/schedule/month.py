@@ -364,7 +364,7 @@ class Month(Simulation):
         return job not in NAMED and self.hosts[host].host.as_cron
 
     def must_outlast_outage(self, host, clock):
-        """rules.md: a short outage.  CLOCK is a reading of HOST within the minute of a pass."""
+        """As in run/outage.h.  CLOCK is a reading of HOST within the minute of a pass."""
         minute = clock - clock % MINUTE
         last_attempt = minute + LAST_ATTEMPT_SECOND - self.hosts[host].host.skew
         is_due = any(minute - GRACE < due <= minute for job in self.oracle.jobs.values() for due in job.dues)

@@ -114,12 +114,12 @@ class JobRecord:
         return range(due, min([due + GRACE, *(later for later in self.dues if later > due)]))
 
     def is_piled_up(self, now):
-        """rules.md: a pile of runs"""
+        """As in schedule/pile.lua."""
         last_end = max((start.end for start in self.starts if start.end < now), default=0)
         return sum(last_end < start.time < now for start in self.starts) > PILE_MAX
 
     def is_excused(self, due):
-        """By a skip, or a pause (rules.md: a pause)."""
+        """By a skip, or a pause (lock/native/pauses.c)."""
         return overlaps(self.skips, due, due) or any(
             due in pause or due < pause.start <= due + GRACE and any(later in pause for later in self.dues)
             for pause in self.pauses)

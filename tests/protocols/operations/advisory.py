@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A sharer whose work goes on without its lease (rules.md: an advisory lease)."""
+"""A sharer whose work goes on without its lease (lease/advisory.lua)."""
 
 from harness import TTL, WEEK, equal, key_of, test
 from operations.summary import counts

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Which runs have piled up, and which pass warns of them (rules.md: a pile of runs)."""
+"""Which runs have piled up, and which pass warns of them (schedule/pile.lua)."""
 
 import itertools
 

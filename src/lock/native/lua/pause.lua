@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- pause MS BY: pause the scheduled job KEYS[1] for MS from now, or end its pause if MS is 0
--- (rules.md: a pause).  Reply: 'ok', whether the job is scheduled, and whether it was paused.
+-- (schedule/pauses.lua).  Reply: 'ok', whether the job is scheduled, and whether it was paused.
 
 local clock = require('storage/clock')
 local jobs = require('storage/jobs')

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor,operator sanitized limit=60 */
-/* The reader's end of "a failure shows at once" in rules.md. */
+/* A failure shows while processes keep the lock (lock/native/summary.c). */
 #include <stdio.h>
 
 #include "cmocka/test.h"

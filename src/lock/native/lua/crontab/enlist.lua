@@ -32,7 +32,7 @@ local function define(call)
   local rules = require('schedule/rules')
   local new, old = rules.decode(call.definition.rule), rules.decode(job.definition.rule)
   local replaces = action == 'replace' or action == 'amend' and new.expressions >= old.expressions
-  -- A takeover by a host in another zone is no edit (rules.md: one time zone).
+  -- A takeover by a host in another zone is no edit.
   local takes_over = call.other_zone and job.definition.host ~= call.host
   local may_cover_next = takes_over and job.last.due > call.due
   if not restarts and (not replaces or may_cover_next) then return since end
@@ -66,7 +66,7 @@ local function state_of(call)
     if claims.own_programs(call) then return 'failed-here' end
     return 'failed'
   end
-  -- rules.md: a stopped attempt
+  -- A shutdown may yet stop the last attempt, which is then repeated (schedule/calls.lua).
   local last = call.job.last
   local may_be_stopped = call.attempts > 1 and last.status == '-' and
     require('lease/holders').is_running(KEYS[1], last.id)
@@ -143,7 +143,7 @@ function actions.running()
   return 'done'
 end
 
--- An expired sharer counts, since its run may outlast an outage (rules.md: an advisory lease).
+-- An expired sharer counts, since its run may outlast an outage (lease/advisory.lua).
 function actions.in_use()
   local has_sharer = redis.call('TYPE', KEYS[1] .. ':leases').ok == 'zset'
   if has_sharer or require('crontab/transfers').is_in_use(KEYS[1]) then return 'open' end

@@ -19,7 +19,8 @@ end
 -- that changes them.  SAVE stores that change.
 local function apply(tail, save)
   if read(KEYS[1]) or tail.settings then tail = require('history/settings_codec').merge(tail, save) end
-  -- rules.md: only its own runs
+  -- While a job has a schedule, a call without a due time says nothing about its health.  Such a
+  -- run enters the history, but not the summary.  A rerun has a due time.
   if tail.due or tail.keep_summary == false or not jobs.schedule(KEYS[1]).is_defined then return tail end
   return require('storage/tail_writer').with_note(tail, 'keep_summary', false)
 end

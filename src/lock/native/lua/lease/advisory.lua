@@ -1,6 +1,11 @@
 -- SPDX-License-Identifier: MIT
--- A sharer whose work goes on without its lease, until a reset (rules.md: an advisory lease).  This
--- replaces the rules of lost_lease.lua for it.  OWN is its record in LOCK, if it has one.
+-- A sharer whose work goes on without its lease, until a reset.  A plain line of --as-cron needs no
+-- lock, as under cron.  Its lease only shows the run, and lets a reset reach it.  So the keeper
+-- renews through any outage, the server holds nothing back for the lease, and the run keeps its own
+-- status.
+--
+-- This replaces the rules of lost_lease.lua for such a sharer.  OWN is its record in LOCK, if it
+-- has one.
 
 local advisory = {}
 

@@ -1,5 +1,6 @@
 -- SPDX-License-Identifier: MIT
--- End the --min-hold of a job's earlier runs, so that a rerun can start (rules.md: a rerun).
+-- End the --min-hold of a job's earlier runs, so that a rerun can start.  That of another job
+-- stays, because that job may rely on it to run only once.
 
 local holders = require('lease/holders')
 local now = require('storage/clock').now

@@ -5,7 +5,7 @@
 --   holders       by the index of each lock that has the lease: its record
 --   forgotten     by the index of each lock that has lost the lease, and has had no later holder: true
 --   superseded    by the index of each lock that has had a holder since the lease expired: true
---                 (rules.md: a late result)
+--                 (run/supervise/release.h)
 --   lost          the index of the first lock that had another holder
 --   repeated      an earlier request has released it (rules.md: a lost reply)
 --   reset         a lock was reset

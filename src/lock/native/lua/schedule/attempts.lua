@@ -42,7 +42,7 @@ local function released(run)
   local last = with_status(job.last, run)
   if last and call.attempts > 1 and run.tail.shut_down then last.id = last.id .. calls.STOPPED end
   job.last, job.before = last or job.last, with_status(job.before, run) or job.before
-  -- rules.md: the last attempt decides
+  -- The attempt that finished last decides the job's result.
   local another_ended_meanwhile = job.result and job.result.ended >= math.floor(run.fence / 1000)
   if last and another_ended_meanwhile then job.result = {ended = now, status = last.status} end
   schedules.write(job)
@@ -66,8 +66,7 @@ local function not_started(run)
 end
 
 -- The record SHARER leaves the lock of its job.  The claims show neither when an attempt ended nor
--- more than two attempts, so store its result once attempts have overlapped
--- (rules.md: the last attempt decides).
+-- more than two attempts, so store its result once attempts have overlapped (cmd/health/view.c).
 local function left(sharer)
   local job = schedules.read(sharer.key)
   local ran = sharer.state == record.ENDED or require('lease/holders').may_run(sharer)

@@ -15,7 +15,10 @@
 
 local schedules = require('schedule/schedules')
 
--- Ends the id of a claim that uses up no attempt (rules.md: a stopped attempt).  No client's id has a '/'.
+-- Ends the id of a claim whose run has failed because a shutdown stopped it.  A deployment says nothing
+-- about the job, so that run uses up none of several attempts.  The claim keeps its count and status, so
+-- that every release of netflock reports the failure, and a single attempt is never repeated.  No client's
+-- id has a '/'.
 local STOPPED = '/stopped'
 
 -- The call in TEXT, without its job; nil if it is invalid.
@@ -29,7 +32,8 @@ local function decode(text)
     one_host = flag == 'h', programs = rest ~= '' and rest:sub(2)}
 end
 
--- Apply the rule for a CALL whose definition is not the stored one (rules.md: one time zone).
+-- CALL has another definition than the stored one.  A claim from another time zone counts for the nearest
+-- due time, because the job would otherwise run twice.
 local function compare_zones(call)
   local job, rules = call.job, require('schedule/rules')
   local own, stored = rules.decode(call.definition.rule), rules.decode(job.definition.rule)
@@ -47,7 +51,8 @@ local function compare_zones(call)
   end
 end
 
--- The call, or nil and the reply that refuses the request.
+-- The call, or nil and the reply that refuses the request.  A rerun is a further attempt, so that its
+-- result decides the health and the retries as any attempt's does.
 local function read(text)
   local call = decode(text)
   if not call then return nil, redis.error_reply('NETFLOCK bad request') end

@@ -52,7 +52,7 @@ local function acquired(call, request, reply)
   if call.expected_by then
     local zones = redis.pcall('GET', job.key .. jobs.ZONES)
     if zones or differs then require('schedule/zones')(call, type(zones) == 'string' and zones or '') end
-    -- The definition names a host that still calls (rules.md: one time zone).
+    -- The definition names a host that still calls (zones.lua).
     if claims and not differs and not call.rerun then job.definition.host = call.host end
   end
   if call.programs then reply[#reply + 1] = own_programs(call) or '' end

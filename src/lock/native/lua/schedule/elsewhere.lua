@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- A job whose runs may overlap on one host only (rules.md: a line with flock).
+-- A job whose runs may overlap on one host only (crontab/parse/flock_line.h).
 
 local elsewhere = {}
 

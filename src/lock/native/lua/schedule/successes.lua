@@ -1,6 +1,7 @@
 -- SPDX-License-Identifier: MIT
--- The last success of a job with --once-per, in ':done' (rules.md: once per period).  The `once_per` of
--- a request has the `period`, and for how many ms the client has `waited` since it first wanted the lock.
+-- The last success of a job with --once-per, in ':done'.  The `once_per` of a request has the `period`,
+-- and for how many ms the client has `waited` since it first wanted the lock.  Runs are compared by
+-- that time.  Counted from their start, a wait or --jitter could suppress the next period's run.
 
 local now = require('storage/clock').now
 

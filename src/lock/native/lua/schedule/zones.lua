@@ -1,6 +1,10 @@
 -- SPDX-License-Identifier: MIT
 -- The hosts of a job whose time zones differ (protocol.md, "Time zones").  An entry has a `host`, the `rule` and
 -- the `name` of its zone, and the time `till` which that host is expected to call again.
+--
+-- The job is broken while the zones of two hosts give it different due times within the next year, because its
+-- time then depends on which hosts are up.  An entry counts only until `till`, so that a host that has changed its
+-- zone or is gone does not keep the alarm.
 
 local jobs = require('storage/jobs')
 local now = require('storage/clock').now

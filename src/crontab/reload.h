@@ -4,6 +4,11 @@
  * so that it never serves one minute on two servers.  Its children keep the
  * settings that they were forked with.
  *
+ * With another server, database or prefix, the loop leaves the old roster.  The
+ * new server knows neither the locks of its earlier runs (jobs/old_locks.h) nor
+ * their claims, so the loop makes up for no minute for which it has used the
+ * old one.
+ *
  * Steps of use: fill "call" of a zeroed struct; reload_settings() before each
  * pass but the first; reload_free() after the last use of the call.
  */

@@ -99,7 +99,11 @@ planner_assign_duties(
 	return true;
 }
 
-/* rules.md: the active file is watched */
+/*
+ * The times that are watched must be those of the host that starts the job.  So
+ * a standby defines only the jobs that the active host has neither by name nor
+ * as counterparts, and runs store no definition.
+ */
 static enum roster_action
 choose_action(const struct planner *p, const struct planner_job *j)
 {
@@ -154,7 +158,7 @@ is_excluded(const struct planner *p, const struct planner_job *j)
 	       due_decide(&j->due, j->duty, &p->fleet, j->state) != DUE_NOTHING;
 }
 
-/* Add what only a former server knows (rules.md: a change of server). */
+/* Add what only a former server knows (crontab/reload.h). */
 static enum roster_state
 known_state(const struct planner *p, const struct planner_job *j)
 {

@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Which host runs a crontab (rules.md: one active host).  These are pure
- * functions of the roster.
+ * Which host runs a crontab.  These are pure functions of the roster.
+ *
+ * The jobs of a crontab share files, so they stay on one host.  Only their
+ * claims give safety, so that host needs no lease.  The host that claimed the
+ * last minute may claim the next one at once.  A standby takes over if that
+ * host has left, or if something is due and that host shows no progress.  Each
+ * batch of requests and each start is progress, also in a later minute.
  */
 #ifndef CRONTAB_ROLE_H
 #define CRONTAB_ROLE_H

@@ -226,7 +226,7 @@ def failover(fleet, planned):
 
 
 def schedules_in_force(files):
-    """rules.md: one active host.  That is the first one, and it dies only when the others agree."""
+    """One host is active (crontab/plan/role.h).  That is the first one, and it dies only when the others agree."""
     active, *standbys = filter(None, files)
     schedules = dict(active)
     for jobs in standbys:

@@ -161,7 +161,7 @@ class JobRecord:
 
     def wrong_metrics(self, now, metrics):
         """Return the names of those that are wrong."""
-        # A renamed job gets a copy of the old name's counters before it first starts (rules.md: a counterpart).  A
+        # A renamed job gets a copy of the old name's counters before it first starts (crontab/transfers.lua).  A
         # plain line does not wait for its runs to end, and their releases count them under the old name: the new one
         # may be on another node, out of the script's reach (netflock-crontab(5), CHANGING THE FILE).
         runs = [run for run in self.ended(now) if run.own and not run.renamed]
@@ -265,7 +265,7 @@ class Oracle:
                    for host in self.downtimes)
 
     def host_faults(self):
-        """rules.md: a failing host hands over"""
+        """As role_successor() in crontab/plan/role.c."""
         starts = sorted((start for job in self.jobs.values() for start in job.starts), key=lambda start: start.time)
         host, success, failures = None, None, []  # the last success of the host in its turn, and what failed since
         for (next_host, _), group in itertools.groupby(starts, lambda start: (start.host, start.minute)):

@@ -1,6 +1,7 @@
 -- SPDX-License-Identifier: MIT
--- Apply the last --pause or --resume of a crontab to the job KEY, if that command has not reached it
--- (rules.md: a paused crontab).  TEXT is the roster's field `pause`.  IS_NEW: the job was not scheduled
+-- Apply the last --pause or --resume of a crontab to the job KEY, if that command has not reached it.
+-- The command stores its time in the roster and then changes each job, because runs and readers look
+-- only at the job's own pause.  TEXT is the roster's field `pause`.  IS_NEW: the job was not scheduled
 -- before this request.
 
 local jobs = require('storage/jobs')

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
--- Whether one host can stand for another in the main list (rules.md: a represented host).
--- These functions make no requests.
+-- Whether one host can stand for another in the main list (hosts.lua).  These functions make no
+-- requests.
 
 local entries = require('crontab/entries')
 local versions = require('crontab/versions')
@@ -13,7 +13,7 @@ local function raise_same_alarms(a, b)
   return a.content == b.content and zone_a == zone_b and entries.has_bad_line(a) == entries.has_bad_line(b)
 end
 
--- rules.md: a failing host hands over
+-- This follows role_successor() in crontab/plan/role.c.
 local function is_as_good_a_successor(other, entry)
   if other.job ~= entry.job or other.failures > entry.failures then return false end
   return entry.job == '-' or tonumber(other.succeeded) >= tonumber(entry.succeeded)

@@ -1,6 +1,8 @@
 -- SPDX-License-Identifier: MIT
--- Move the state of a crontab's job to its counterpart (rules.md: a counterpart).  The two may be on
--- different nodes, so the client carries the state from export() to import() as one text.
+-- Move the state of a crontab's job to its counterpart: its claims, result, summary and pause.  The two have
+-- different locks, and only one of them may be able to claim a due time.  So the move waits while the old job is
+-- in use, unless the runs of both may overlap and a new time is due.  The two may be on different nodes, so the
+-- client carries the state from export() to import() as one text.
 --
 -- Until the roster's catalog names the counterpart, a slow pass could still start the old job.  So the
 -- export blocks that job with a claim that lies ahead, and keeps the real claim as the one before.

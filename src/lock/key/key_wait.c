@@ -40,7 +40,7 @@ key_wait_delay(int64_t delay_ms, int64_t ttl_ms)
 
 /*
  * A notified waiter would always beat those who poll.  Early in its wait it
- * yields one time in four (rules.md: one in four for those who ask).
+ * yields one time in four, so that they do not starve.
  */
 void
 key_wait_notified(struct key_wait *w)

@@ -287,8 +287,10 @@ retries_split_vote(struct quorum_lock *p, const struct quorum_node *rival)
 }
 
 /*
- * Why the attempt failed (rules.md: busy means held).  PENDING: a split vote,
- * to be retried.
+ * Why the attempt failed.  The lock is busy only if other clients' keys alone
+ * prevent a majority.  If restarted or failed servers are needed, it is
+ * unavailable, because -E 0 must not hide that nobody runs the job.  PENDING: a
+ * split vote, to be retried.
  */
 static enum result
 judge(struct quorum_lock *p, struct lock_outcome *out)
@@ -376,7 +378,11 @@ taken(struct quorum_lock *p)
 
 	p->lock.lease_end = p->nodes.request.lease_end;
 	p->held = true;
-	/* rules.md: a bare majority is widened */
+	/*
+	 * For a while, probes and renewals acquire the key on the other
+	 * servers.  That equals a late first request, and reaches only a
+	 * minority, so it cannot revive a lost lock.
+	 */
 	FOR_EACH_NODE (n, p)
 		if (n->vote != QUORUM_YES)
 			n->acquire_until = now + p->lock.want.terms.io;

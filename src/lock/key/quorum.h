@@ -89,7 +89,8 @@ void quorum_send(struct quorum_node *n, const struct key_request *request);
 bool quorum_advance(struct quorum *q, struct quorum_node *n);
 /*
  * Whether votes are missing, and worth waiting for.  Once a majority has
- * answered, the others get twice as long as that took, plus GRACE.
+ * answered, the others get twice as long as that took, plus GRACE.  A server
+ * that hangs must not delay the rest.
  */
 bool quorum_must_wait(struct quorum *q, int64_t grace);
 /* What to poll(2) for: as a backend's watch().  REPAIRS: on idle nodes, too. */
@@ -108,8 +109,9 @@ const struct quorum_node *quorum_rival(const struct quorum *q, int *votes);
 /* Record RESULT, whose reason is in N->why, as a failed vote. */
 void quorum_fail(struct quorum_node *n, enum result result);
 /*
- * Whether the votes so far show a node of a cluster, or one server twice
- * (rules.md: independent servers).  Then F, which may be NULL, is set.
+ * Whether the votes so far show a node of a cluster, or one server twice.  One
+ * server could have several votes then, which is also why no redirection is
+ * followed.  If so, F is set, which may be NULL.
  */
 bool quorum_is_misconfigured(const struct quorum *q, struct failure *f);
 /* Describe the failed and silent nodes in F.  Returns RETRY or FAILED. */
@@ -117,7 +119,8 @@ enum result quorum_complain(struct quorum *q, struct failure *f);
 
 /*
  * A waiter has the key tracked by one server, chosen at random among those that
- * name the majority's holder (rules.md: one tells, all are asked).
+ * name the majority's holder.  Any one server may be wrong or down, so a
+ * notification only makes the waiter ask all of them, and it also polls.
  *
  * Steps of use: quorum_tracking_start() before each broadcast;
  * quorum_tracking_occupies() before each request; quorum_tracking_receive()
@@ -145,7 +148,9 @@ void quorum_tracking_stop(struct quorum_tracking *t);
 
 /*
  * A holder watches its connections between renewals, and probes a server that
- * may lack the key (rules.md: a restart is repaired).
+ * may lack the key, because a rolling restart may reach the next server before
+ * the next renewal.  A probe never restores the key: a missing one triggers a
+ * renewal.
  *
  * Steps of use: quorum_repair_step() for each node after quorum_advance(), and
  * again after each probe that was sent; poll for quorum_watch() with REPAIRS.

@@ -148,13 +148,22 @@ struct portalocker {
 	int64_t ask_again;  /* of a waiter */
 	struct session *requests;
 	struct session *answers; /* subscribed to ping.response */
-	/* The lock; both if it is exclusive (rules.md: two subscriptions). */
+	/*
+	 * The lock.  An exclusive holder uses both, because a program that
+	 * counts before its own subscription is active would take a single one
+	 * for its own.
+	 */
 	struct session *subscriptions[2];
 	int subscribed;	    /* how many of them are in use */
 	unsigned server_id; /* where they are: session_server_id() */
 	bool absent; /* the server of the last ping did not have them */
 	bool copied; /* they are another process's as well */
-	/* Only they subscribe to it (rules.md: a private channel). */
+	/*
+	 * Only they subscribe to it, which shows whether the server of a ping
+	 * has them.  A name can move to a new master while "requests" is
+	 * closed.  The ping then still comes back through the old master, which
+	 * is a replica, and a rival can make up the count.
+	 */
 	char private_channel[PORTALOCKER_CHANNEL];
 	/* The subscriptions on the previous master, until they end. */
 	struct session *former[2];
@@ -233,7 +242,7 @@ enum result portalocker_peers_hand_over(struct portalocker *p);
 /* Report that the subscriptions have ended.  Returns LOST. */
 enum result portalocker_peers_lost(struct portalocker *p);
 
-/* portalocker_failover.c (rules.md: subscriptions follow the master) --- */
+/* portalocker_failover.c ---------------------------------------------- */
 
 /* How often a holder behind Sentinels renews, at least. */
 #define PORTALOCKER_RENEW (1000 * DEADLINE_MS)

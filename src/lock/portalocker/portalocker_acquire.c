@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Survey the peers without subscribing.  If none is in the way, subscribe,
- * claim the lock, and survey them again (rules.md: say it, then look).  In this
+ * claim the lock, and survey them again.  In portalocker, the last to count the
+ * subscribers wins.  So we win only if there are no others, or if all have had
+ * our answer "exclusive" for longer than they act on an earlier one.  In this
  * file, RESULT_PENDING asks for another round.
  */
 #include "lock/portalocker/portalocker.h"
@@ -112,8 +114,8 @@ enter(struct portalocker *p, enum portalocker_mode mode)
 
 /*
  * The master is new, so a holder may not have arrived yet
- * (rules.md: subscriptions follow the master).  A first attempt waits that out:
- * "busy" would skip a job whose lock is free.
+ * (portalocker_failover.c).  A first attempt waits that out: "busy" would skip
+ * a job whose lock is free.
  */
 static enum result
 hold_off(struct portalocker *p)

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Subscriptions are not replicated, so after a failover a holder subscribes
- * again on the new master (rules.md: subscriptions follow the master).  Counted
- * from the promotion, it has MOVE_TIME for that, and nobody acquires a lock
- * before HOLD_OFF has passed.  Where the time of the promotion is unknown
- * nobody holds off, so the holder is always too late.
+ * again on the new master.  Counted from the promotion, it has MOVE_TIME for
+ * that, and nobody acquires a lock before HOLD_OFF has passed.  So a holder
+ * that is in time has held the lock throughout.  Where the time of the
+ * promotion is unknown nobody holds off, so the holder is always too late.
  */
 #include "lock/portalocker/portalocker.h"
 

@@ -177,7 +177,11 @@ portalocker_peers_lost(struct portalocker *p)
 	    "the server ended the subscription");
 }
 
-/* A peer may have acquired the lock by now (rules.md: never again). */
+/*
+ * A subscription that has ended is never restored, because a peer may have
+ * acquired the lock by now.  To notice the end, each renewal sends a ping that
+ * must return through the subscription.
+ */
 static enum result
 lose(struct portalocker *p)
 {

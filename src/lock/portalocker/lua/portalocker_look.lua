@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: MIT
--- portalocker_look: how many have subscribed to the channel KEYS[1]; to exactly those goes the ping ARGV[1], if there is one.
--- A caller that has subscribed passes its private channel as ARGV[2], and the number of its subscriptions as ARGV[3].  It
--- gets -1 if this server does not have them all (rules.md: a private channel).
+-- portalocker_look: how many have subscribed to the channel KEYS[1]; to exactly those goes the ping ARGV[1], if there
+-- is one.  A caller that has subscribed passes its private channel as ARGV[2], and the number of its subscriptions as
+-- ARGV[3].  It gets -1 if this server does not have them all (portalocker.h).
 
 -- A replica has other subscribers than its master.  That it is one shows a write, which changes nothing.
 local refused = redis.pcall('SETRANGE', KEYS[1], 0, '')

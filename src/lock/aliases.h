@@ -9,7 +9,8 @@
  * together.
  *
  * A dead mount delays these functions until UNTIL.  From then on, no path is
- * resolved in this process.
+ * resolved in this process.  A run resolves its names once, before it waits, so
+ * it does not follow a link that moves meanwhile.
  */
 #ifndef ALIASES_H
 #define ALIASES_H

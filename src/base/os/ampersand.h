@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * To bash, "job &>log" redirects both outputs.  To dash it is "job &" and then
- * ">log": the shell ends at once with status 0, and the job runs on.
+ * ">log": the shell ends at once with status 0, and the job runs on.  The check
+ * sees only the script of a direct "sh -c".  It misses a script file, eval, and
+ * a shell behind another program, as in "nice sh -c".
  */
 #ifndef AMPERSAND_H
 #define AMPERSAND_H

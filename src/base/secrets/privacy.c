@@ -10,6 +10,8 @@
 /*
  * One byte is too little for a core file.  It is also the only limit at which
  * Linux starts no program of a piped core_pattern: that ignores a limit of 0.
+ * So a crash handler still gets a core if the hard limit is 0, and also if
+ * core_pattern names a socket.
  */
 #define NO_CORE 1
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The server's password is in netflock's memory, so its processes are not
- * dumpable: they leave no core, and their user cannot trace them.
+ * dumpable: they leave no core, and their user cannot trace them.  The password
+ * can still be written to swap.
  *
  * Process 1 is the exception.  In a container, jobs log to /proc/1/fd/1, which
  * they can open only if that process is dumpable.  It prevents a core with

@@ -4,7 +4,8 @@
  * is a dot at the beginning, since "." and ".." are directories.
  *
  * flock(1) locks the literal name.  So a name such as ".app.lock" or "50%" has
- * two files, and a holder locks both (netflock-files(7)).
+ * two files, and a holder locks both (netflock-files(7)).  As a result, the
+ * locks "a/b" and "a%2Fb" share a file.
  */
 #ifndef FILE_NAME_H
 #define FILE_NAME_H

@@ -227,7 +227,10 @@ compare_definition(const struct lock_request *want, struct span definition,
 		    SPAN_ARGS(d.schedule.text), d.zone);
 }
 
-/* A line that has only gained or lost a program is still the same job. */
+/*
+ * Arguments are not compared, because they may contain a date.  A line that has
+ * only gained or lost a program is still the same job.
+ */
 static void
 compare_programs(const struct lock_request *want, struct span claimed,
     struct failure *warning)

@@ -5,6 +5,9 @@
  * that, and nobody acquires a lock before HOLD_OFF has passed.  So a holder
  * that is in time has held the lock throughout.  Where the time of the
  * promotion is unknown nobody holds off, so the holder is always too late.
+ *
+ * Only the keeper has the new subscriptions.  If it dies, the lock is therefore
+ * free a moment before the front has killed the job.
  */
 #include "lock/portalocker/portalocker.h"
 

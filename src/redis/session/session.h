@@ -135,7 +135,10 @@ enum session_kind {
 /* The first line of every script, against Dragonfly's refusal (assemble.sh). */
 #define SCRIPT_FLAGS "--!df flags=allow-undeclared-keys\n"
 
-/* A Lua script that the server runs. */
+/*
+ * A Lua script that the server runs.  While the server has not cached it, as
+ * after a restart, each client sends the whole source, which can have 90 kB.
+ */
 struct script {
 	const char *name;   /* "acquire" */
 	const char *source;

@@ -6,7 +6,8 @@
  * The name is looked up again whenever its addresses are no longer fresh.  If
  * they lack the address of the connection, a second session probes them.  None
  * of this waits, and none of it can fail a request: a wrong or missing answer
- * must not stop a job.
+ * must not stop a job.  After a redirect, a cluster's client follows only the
+ * name that the nodes announce.
  *
  * Steps of use: settings.has_moved = relocation_step, for sessions (session.h).
  */

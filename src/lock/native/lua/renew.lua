@@ -27,7 +27,8 @@ local renewal = {
 }
 
 -- REPLY, with whether this server sees the holder's subscription.  A tunnel or a firewall can drop
--- an idle connection silently, and behind a balancer the server may never see it.
+-- an idle connection silently, and behind a balancer the server may never see it.  A connection
+-- that the server still counts, but that delivers nothing, goes unnoticed.
 local function with_subscription(reply)
   if reply[1] ~= 'ok' then return reply end
   local is_subscribed = require('lease/subscribers').has({keys = KEYS, id = tail.id})

@@ -79,7 +79,13 @@ preflight_is_lookup_failure(const struct failure *f)
 	return f->status == STATUS_NOTFOUND || f->status == STATUS_NOEXEC;
 }
 
-/* The second lookup is for a holder that has finished before the probe. */
+/*
+ * The second lookup is for a holder that has finished before the probe.
+ *
+ * A call that waits without its command can make a healthy host skip: it counts
+ * for --if-waiting, and it claims its due time for a moment if its grant is the
+ * reply to a request, as after --jitter.
+ */
 int
 preflight_defer_lookup(
     struct job *job, const struct options_typed *typed, struct failure *f)

@@ -45,7 +45,11 @@ read_count(const char *mount, const char *group, const char *file)
 	return strtoul(text, NULL, 10);
 }
 
-/* The limits of all ancestors apply.  Version 1 has a mount for "pids". */
+/*
+ * The limits of all ancestors apply.  Version 1 has a mount for "pids".  A
+ * container cannot see the cgroups above its own, such as that of its pod.
+ * Under such a limit, a job can fail to fork after its claim.
+ */
 static bool
 cgroup_has_room(size_t tasks)
 {

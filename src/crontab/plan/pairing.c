@@ -9,7 +9,11 @@
 enum pairing_effect
 pairing_judge(const struct pairing_facts *f)
 {
-	/* The catalog has no commands, but these names have the programs. */
+	/*
+	 * The catalog has no commands, but these names have the programs.  They
+	 * have only the first, without its directory, so "artisan a" in place
+	 * of "artisan b" gets no warning.
+	 */
 	if (span_equal(
 		name_without_hash(f->name), name_without_hash(f->counterpart)))
 		return PAIRING_HARMLESS;

@@ -7,6 +7,10 @@
  * last minute may claim the next one at once.  A standby takes over if that
  * host has left, or if something is due and that host shows no progress.  Each
  * batch of requests and each start is progress, also in a later minute.
+ *
+ * A host whose clock is ahead by more than the head start takes over once.  An
+ * outage that begins while the active host starts its jobs can cause a takeover
+ * too.
  */
 #ifndef CRONTAB_ROLE_H
 #define CRONTAB_ROLE_H

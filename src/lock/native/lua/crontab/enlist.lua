@@ -22,8 +22,9 @@ local function this_minute()
   return minute
 end
 
--- Store the definition of CALL, unless ACTION keeps another.  Returns the time before which nothing
--- is due (rules.md: nothing old starts).
+-- Store the definition of CALL, unless ACTION keeps another.  Returns the time before which nothing is
+-- due (rules.md: nothing old starts).  After a loss of all data, a pass therefore repeats what another
+-- host has started in the same minute.
 local function define(call)
   local job, is_new = call.job, not jobs.schedule(KEYS[1]).is_defined
   local since, attempts = job.definition.since or 0, job.definition.attempts or 1

@@ -20,7 +20,8 @@ end
 local function apply(tail, save)
   if read(KEYS[1]) or tail.settings then tail = require('history/settings_codec').merge(tail, save) end
   -- While a job has a schedule, a call without a due time says nothing about its health.  Such a
-  -- run enters the history, but not the summary.  A rerun has a due time.
+  -- run enters the history, but not the summary.  A rerun has a due time.  Runs that began before
+  -- the job's first scheduled call count as its own.
   if tail.due or tail.keep_summary == false or not jobs.schedule(KEYS[1]).is_defined then return tail end
   return require('storage/tail_writer').with_note(tail, 'keep_summary', false)
 end

@@ -33,7 +33,9 @@ local function decode(text)
 end
 
 -- CALL has another definition than the stored one.  A claim from another time zone counts for the nearest
--- due time, because the job would otherwise run twice.
+-- due time, because the job would otherwise run twice.  A script cannot convert between zones, so the job
+-- can still run too often: if the zones are further apart than half the gap between two uneven due times,
+-- if three zones span more than half its period, or if the hosts spell the schedule differently.
 local function compare_zones(call)
   local job, rules = call.job, require('schedule/rules')
   local own, stored = rules.decode(call.definition.rule), rules.decode(job.definition.rule)

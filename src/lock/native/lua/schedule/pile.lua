@@ -2,7 +2,7 @@
 -- The runs of a scheduled job that have begun since the last one ended, in whatever way.  The job has failed
 -- while they are more than MAX_RUNS: runs that hang have no result, and their connections fill the server.  It
 -- counts as `failed` because existing alert rules know that state.  Older runs are left out, or one end would
--- hide all that hang later.
+-- hide all that hang later.  The count is for one name, so it begins anew when an edit renames the job.
 
 local jobs = require('storage/jobs')
 local now = require('storage/clock').now

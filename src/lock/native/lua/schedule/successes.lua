@@ -1,7 +1,8 @@
 -- SPDX-License-Identifier: MIT
 -- The last success of a job with --once-per, in ':done'.  The `once_per` of a request has the `period`,
 -- and for how many ms the client has `waited` since it first wanted the lock.  Runs are compared by
--- that time.  Counted from their start, a wait or --jitter could suppress the next period's run.
+-- that time.  Counted from their start, a wait or --jitter could suppress the next period's run.  The
+-- client shortens the period, so a daily job that is called all day runs earlier every day.
 
 local now = require('storage/clock').now
 

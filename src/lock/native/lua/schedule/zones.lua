@@ -4,7 +4,8 @@
 --
 -- The job is broken while the zones of two hosts give it different due times within the next year, because its
 -- time then depends on which hosts are up.  An entry counts only until `till`, so that a host that has changed its
--- zone or is gone does not keep the alarm.
+-- zone or is gone does not keep the alarm.  Hosts are told apart by name, so if each call has a new one, as in a
+-- CronJob, a change of zone raises the alarm until the next due time.
 
 local jobs = require('storage/jobs')
 local now = require('storage/clock').now

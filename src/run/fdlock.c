@@ -27,7 +27,11 @@
 /* The low bits of a tag: 0 shared, 1 exclusive, 2 slots. */
 #define MODES 4U
 
-/* A path is left out, because the file may be renamed between two calls. */
+/*
+ * A path is left out, because the file may be renamed between two calls.  The
+ * server is left out too, so a second call does nothing even if it names
+ * another one.
+ */
 static uint32_t
 tag_of(const struct job_spec *spec)
 {
@@ -258,7 +262,10 @@ acquire_in_turn(struct job *job, const struct job_budget *budget,
 	return job_make_lock(job, f) == 0 ? RESULT_RETRY : RESULT_FAILED;
 }
 
-/* design.md: lock order */
+/*
+ * While a call waits for the file, it is not in the server's queue, so another
+ * host can overtake it (design.md: lock order).
+ */
 static enum result
 acquire(struct job *job, const struct job_budget *budget,
     fdlock_request *request, struct failure *f)

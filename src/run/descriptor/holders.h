@@ -6,9 +6,13 @@
  * runs in the background, as it does for a script (script.h).
  *
  * The descendants of holders also belong to the workload, because they may have
- * closed the descriptor that their parent holds for them; those that have
- * left (membership.h) do not.  The command of flock(1) belongs to it with all
- * its descendants.
+ * closed the descriptor that their parent holds for them; those that have left
+ * (membership.h) do not.  The command of flock(1) belongs to it with all its
+ * descendants.
+ *
+ * Unless the caller is root, /proc hides the descriptors of set-uid programs
+ * and of other users.  Such a holder is stopped only if it descends from a
+ * visible one.  Otherwise it keeps the lock while the lease can be renewed.
  *
  * The main process, whose death interrupts the job, is the caller's oldest
  * ancestor that is a holder, or else the command.

@@ -7,7 +7,11 @@
 #include "base/os/title.h"
 #include "run/members/clients.h"
 
-/* A server may handle SIGHUP, but bash and zsh leave nohup's path in "_". */
+/*
+ * A server may handle SIGHUP, but bash and zsh leave nohup's path in "_".  dash
+ * does not, so its nohup is missed if the server handles SIGHUP, or if the
+ * whole job ignores that signal.
+ */
 static bool
 names_nohup(const char *variable)
 {
@@ -50,7 +54,11 @@ has_ampersand(const struct traits *t)
 	       ((t->ignored | t->caught) & both) == both;
 }
 
-/* Python and sudo close descriptors too, but they ignore no signal for it. */
+/*
+ * Python and sudo close descriptors too, but they ignore no signal for it.  A
+ * survey must see P with its parent.  P stays in the job if it resets the
+ * signals of "&", as node does, or if its parent ignores them too.
+ */
 static bool
 was_dismissed(const struct judge_job *job, const struct tree_process *p,
     const struct traits *traits)

@@ -7,7 +7,8 @@
  * A ping is a connection to an abstract Unix socket, and needs no data.  The
  * keeper closes it at once if the workload still runs, otherwise after the
  * release.  The address consists of a hash of the lock's name and the lowest
- * free index, because several keepers can share a lock.
+ * free index, because several keepers can share a lock.  Any local user can
+ * bind such an address, and so delay each ping until its timeout.
  */
 #ifndef PING_H
 #define PING_H

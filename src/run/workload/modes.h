@@ -2,7 +2,8 @@
 /*
  * The modes of the caller's terminal.  A command that is stopped may leave them
  * raw, and a shell keeps them unless its own child has died of a signal
- * (design.md: terminal modes).
+ * (design.md: terminal modes).  For a background job, the caller's shell takes
+ * the terminal back first, and dash and zsh then restore nothing.
  *
  * Steps of use: modes_save() before the command starts; modes_restore() when it
  * has ended, but not by itself.  No call blocks, or raises SIGTTOU.

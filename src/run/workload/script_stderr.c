@@ -52,6 +52,9 @@ find_stderr(pid_t pid, int remembered)
  * Only a copy of the descriptor reaches a socket, and shares the offset of a
  * file.  It needs Linux 5.6 and the right to trace the script.  A seccomp
  * filter may kill the caller for trying, as systemd's @system-service does.
+ *
+ * Without a copy, the file is reopened.  A socket or another user's pipe then
+ * gets no message, and the script can overwrite one in a file without O_APPEND.
  */
 static int
 copy_descriptor(int pidfd, int fd)

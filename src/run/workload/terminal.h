@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The terminal's keys, for the processes of a job that have left the caller's
- * process group, as timeout(1) does (design.md: a job's own groups).
+ * process group, as timeout(1) does (design.md: a job's own groups).  Such a
+ * process still cannot read the terminal.
  *
  * The front calls terminal_is_key() for each signal.  For a key it calls
  * terminal_signal_command(), and has the keeper call terminal_signal_groups().

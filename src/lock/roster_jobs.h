@@ -56,7 +56,7 @@ struct roster_job {
 	const struct zone *zone;
 	int64_t due_ms, grace_ms;
 	int attempts;
-	bool one_host; /* for ROSTER_EXPORT_SHARED (parse/flock_line.h) */
+	bool one_host; /* for ROSTER_EXPORT_SHARED (see parse/flock_line.h) */
 	struct text carried;	 /* the caller frees it */
 	enum roster_state state; /* the result; only UNKNOWN jobs are sent */
 	int64_t piled_up; /* with UNCLAIMED: how many runs to warn of, or 0 */

@@ -17,7 +17,10 @@ bool task_within(int ms, void (*run)(void *), void *arg);
 /* The one mutex of a process. */
 void task_lock(void);
 void task_unlock(void);
-/* In a child of PARENT: be killed when that dies.  Async-signal-safe. */
+/*
+ * In a child of PARENT: be killed when that dies.  Linux cancels this if the
+ * child changes its user, or executes a set-uid program.  Async-signal-safe.
+ */
 void task_die_with(pid_t parent);
 /*
  * fork(2), with a Unix socket pair of TYPE between the two processes.  Each

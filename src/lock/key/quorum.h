@@ -109,9 +109,9 @@ const struct quorum_node *quorum_rival(const struct quorum *q, int *votes);
 /* Record RESULT, whose reason is in N->why, as a failed vote. */
 void quorum_fail(struct quorum_node *n, enum result result);
 /*
- * Whether the votes so far show a node of a cluster, or one server twice.  One
- * server could have several votes then, which is also why no redirection is
- * followed.  If so, F is set, which may be NULL.
+ * Whether the votes so far show a node of a cluster, or one server twice.  Then
+ * F, which may be NULL, is set.  No server may have several votes, so
+ * redirections are not followed either.
  */
 bool quorum_is_misconfigured(const struct quorum *q, struct failure *f);
 /* Describe the failed and silent nodes in F.  Returns RETRY or FAILED. */

@@ -9,8 +9,8 @@
  * Whether P excuses the job's next due time.  A pause must neither cause an
  * alarm nor hide an earlier one.  A due time from just before P may have been
  * about to be claimed.  A later call can still do that, unless a due time
- * within P has superseded it.  If P has no due time, the earlier one is not
- * excused, even if P has ended the wait of its call.
+ * within P has superseded it.  If none has, it is not excused, even if P has
+ * made its waiting call skip.
  */
 static bool
 excuses(const struct snapshot_pause *p, const struct snapshot_schedule *job,

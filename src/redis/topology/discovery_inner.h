@@ -22,8 +22,8 @@ struct session;
 
 /*
  * Only the Sentinel that leads a failover reports it, so after a majority the
- * others are waited for this long, and for a quarter of the time at most.  One
- * that always answers later therefore delays every request.
+ * others are waited for this long, and for a quarter of the time at most.  A
+ * Sentinel that always answers later therefore delays every request.
  */
 #define STRAGGLER_NS (250 * DEADLINE_MS)
 

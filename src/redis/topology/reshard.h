@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * How often the masters of a cluster must be scanned so that no key is missed.
- * Otherwise a check could pass without one of its jobs.
+ * A check that misses a job could pass wrongly.
  *
  * A pass over all masters misses a key only if that key moves during the pass.
  * So it takes one pass more than any key can have moved.  A key can move:

@@ -7,8 +7,8 @@
  *
  * The probe is a second description of the same file.  It tests the marker
  * without keeping it alive.  It also locks one more byte for each state that
- * the marker has reached, so that later calls can read that state.  It keeps
- * the file open for some milliseconds after the job's last close, so an
+ * the marker has reached, so that later calls can read that state.  The probe
+ * keeps the file open for some milliseconds after the job's last close, so an
  * immediate unmount can fail.
  *
  * Steps of use: marker_open(); marker_choose(); marker_place(); marker_find(),

@@ -2,8 +2,8 @@
 /*
  * Programs that hand their work to a daemon, such as docker and ssh.  That work
  * is outside the job's tree, so stopping the client may not stop it.  netflock
- * can only warn (design.md: clients of daemons).  It misses a client that a
- * signal to the process group ends before a survey has seen it.
+ * can only warn (design.md: clients of daemons).  The warning misses a client
+ * that a signal to the process group ends before a survey has seen it.
  *
  * A set of clients is a bit mask.
  */

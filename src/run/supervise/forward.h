@@ -2,9 +2,9 @@
 /*
  * A queue of signals to forward.  It drops a stop signal that the command has
  * received as a member of the process group, because a second one ends bash
- * within its EXIT trap (design.md: each signal once).  It cannot know of a
- * signal that came before the sentry had started, or that systemd has sent to a
- * process outside the group.
+ * within its EXIT trap (design.md: each signal once).  The queue cannot know of
+ * a signal that came before the sentry had started, or that systemd has sent to
+ * a process outside the group.
  *
  * The keeper has one, and the front has the same signals in another, with a
  * delay.  Whichever of them claims a signal first handles it.

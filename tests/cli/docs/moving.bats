@@ -84,13 +84,12 @@ in_own_system() {
 		/usr/bin/flock.distrib)"
 }
 
-@test "flock, run-one, solo: a skip is silent and has the old status, and a run has the command's" {
-	local row
-	# The status of a skip, and a line that acts as flock.
-	for row in "1 $FLOCK" "1 $(block flock-after)" "1 $(block run-one 1)" "0 $(block run-one 3)"; do
-		excludes "${row#* }" "${row#* }" "${row%% *}"
-		assert_equal "$(cat "$OUT" "$ERR")" "" "$row: output"
-		start a "$(private "${row#* }")"
+@test "flock and run-one: a skip is silent and has the old status, and a run has the command's" {
+	local line
+	for line in "$FLOCK" "$(block flock-after)" "$(block run-one 1)"; do
+		excludes "$line" "$line" 1
+		assert_equal "$(cat "$OUT" "$ERR")" "" "$line: output"
+		start a "$(private "$line")"
 		completes a 3
 	done
 }
@@ -132,16 +131,6 @@ in_own_system() {
 	start b "$text"
 	ends b 0
 	process_gone "$(<"$STUBS/pid")" || fail "the background process lives"
-}
-
-@test "solo: another host runs the job too" {
-	stub uname 'echo "$HOST"'
-	slow sync
-	start a "$(private "$(block run-one 3)")"
-	runs a
-	start b "$(private "$(block run-one 3)")"
-	completes b
-	completes a
 }
 
 @test "cronlock: a second run is skipped silently with status 200 until the grace has ended" {

@@ -18,6 +18,7 @@ lineage_begin(struct lineage *l, const struct tree_process *root)
 		       (root->started << MOMENT_PID_BITS) % TAG_BASE |
 		       (uint64_t)root->pid,
 		.began = moment_at(deadline_now(), getpid()),
+		.pids = moment_now(),
 		.daemons = UINT64_MAX,
 		.root = *root,
 	};
@@ -161,7 +162,16 @@ struct collection {
 	struct tree *tree;
 	tree_found *found;
 	void *arg;
+	bool only_new; /* the search has begun at the first new pid */
 };
+
+static bool
+is_past_new_pids(const struct lineage *l, pid_t pid)
+{
+	struct moment now = moment_now();
+
+	return moment_pids_rise(l->pids, now) && pid > now.newest;
+}
 
 /* A scan_visit. */
 static bool
@@ -171,6 +181,8 @@ collect(void *arg, pid_t pid)
 	const struct lineage *l = c->lineage;
 	struct tree_process p;
 
+	if (c->only_new && is_past_new_pids(l, pid))
+		return false;
 	if (!lineage_is_related(l, pid) || !tree_identify(pid, &p) ||
 	    tree_find(c->tree, &p) != NULL || !lineage_is_orphan(l, &p))
 		return true;
@@ -184,7 +196,15 @@ bool
 lineage_collect(struct lineage *l, struct tree *t, int64_t until,
     tree_found *found, void *arg)
 {
-	struct collection c = { l, t, found, arg };
+	struct collection c = {
+		.lineage = l, .tree = t, .found = found, .arg = arg
+	};
 
-	return l->tag == 0 || scan_run(&l->scan, until, collect, &c);
+	if (l->tag == 0)
+		return true;
+	c.only_new = l->scan.next == 0 && l->began.newest <= l->pids.newest &&
+		     moment_pids_rise(l->pids, moment_now());
+	if (c.only_new)
+		l->scan.next = l->began.newest;
+	return scan_run(&l->scan, until, collect, &c);
 }

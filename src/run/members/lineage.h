@@ -26,6 +26,7 @@
 struct lineage {
 	uint64_t tag;	     /* 0: there is none */
 	struct moment began; /* when the lock was acquired */
+	struct moment pids;  /* then too, but with the last pid of the host */
 	uint64_t daemons;    /* daemons older than this tick are left out */
 	uint64_t incomplete; /* the tick of the last incomplete walk; or 0 */
 	/* A signal may have orphaned a step that began in these ticks. */
@@ -64,7 +65,8 @@ bool lineage_is_related(const struct lineage *l, pid_t pid);
 bool lineage_is_orphan(const struct lineage *l, const struct tree_process *p);
 /*
  * Add the job's orphans and their descendants to T, and pass them to FOUND.
- * Returns what scan_run() does with UNTIL.
+ * Returns what scan_run() does with UNTIL.  A search of all processes would
+ * take longer than a short job, so only the new pids are searched for one.
  */
 bool lineage_collect(struct lineage *l, struct tree *t, int64_t until,
     tree_found *found, void *arg);

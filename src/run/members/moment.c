@@ -9,6 +9,8 @@
 
 /* A pid that is further below one of the same tick has wrapped around. */
 #define PIDS_PER_TICK 1024
+/* At that rate, so many ticks use a third of the default 32,768 pids. */
+#define TICKS_WITHOUT_WRAP 10
 
 struct moment
 moment_at(int64_t instant, pid_t newest)
@@ -52,6 +54,14 @@ moment_load(const struct moment_cell *cell)
 
 	return (struct moment){ bits >> MOMENT_PID_BITS,
 		(pid_t)(bits % (UINT64_C(1) << MOMENT_PID_BITS)) };
+}
+
+/* lxcfs shows the same last pid for seconds, so an equal one proves nothing. */
+bool
+moment_pids_rise(struct moment from, struct moment to)
+{
+	return from.newest != 0 && to.newest > from.newest &&
+	       to.ticks <= from.ticks + TICKS_WITHOUT_WRAP;
 }
 
 bool

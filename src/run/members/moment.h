@@ -35,6 +35,11 @@ void moment_store_now(struct moment_cell *cell);
 struct moment moment_load(const struct moment_cell *cell);
 /* INSTANT is on the clock of deadline_now(). */
 struct moment moment_at(int64_t instant, pid_t newest);
+/*
+ * Whether the processes that have started between the two are certain to have
+ * the pids between theirs.  That needs two close results of moment_now().
+ */
+bool moment_pids_rise(struct moment from, struct moment to);
 /* Whether P started after M.  True if /proc hides the start. */
 bool moment_precedes(struct moment m, const struct tree_process *p);
 

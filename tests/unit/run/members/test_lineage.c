@@ -228,6 +228,38 @@ home_of(struct lineage *l, const struct tree_process *daemon)
 						: 0;
 }
 
+TEST(a_new_orphan_is_found_whether_or_not_the_pids_have_wrapped)
+{
+	/* Each pid is relative to that of the orphan. */
+	static const struct {
+		const char *name;
+		pid_t caller, last_at_lock;
+	} rows[] = {
+		{ .name = "no wrap", .caller = -2, .last_at_lock = -1 },
+		{ .name = "during the wait",
+		    .caller = 9000,
+		    .last_at_lock = -1 },
+		{ .name = "during the job",
+		    .caller = 9000,
+		    .last_at_lock = 9001 },
+	};
+	struct tree_process root = identify(subject_start(NULL)), orphan;
+	struct lineage l;
+
+	lineage_begin(&l, &root);
+	orphan = start_orphan(&l, NULL);
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		l.began =
+		    (struct moment){ .newest = orphan.pid + rows[i].caller };
+		l.pids = moment_at(
+		    deadline_now(), orphan.pid + rows[i].last_at_lock);
+		if (home_of(&l, &orphan) == 0)
+			fail_msg("%s", rows[i].name);
+	}
+	subject_end(orphan.pid);
+	subject_end(root.pid);
+}
+
 TEST(a_daemon_is_a_step_only_if_it_is_younger_than_a_complete_walk)
 {
 	struct tree_process root = identify(subject_start(NULL)), daemon;

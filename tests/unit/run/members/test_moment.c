@@ -42,6 +42,28 @@ TEST(pids_order_the_processes_of_one_tick)
 	}
 }
 
+TEST(pids_rise_only_within_a_short_time_and_if_both_are_known)
+{
+	static const struct {
+		const char *name;
+		struct moment from, to;
+		bool rise;
+	} rows[] = {
+		{ "the same tick", { 100, 5000 }, { 100, 5001 }, true },
+		{ "ten ticks", { 100, 5000 }, { 110, 9000 }, true },
+		{ "time for a whole cycle", { 100, 5000 }, { 111, 5001 },
+		    false },
+		{ "a wrap", { 100, 5000 }, { 101, 400 }, false },
+		{ "an emulated last pid", { 100, 5000 }, { 101, 5000 }, false },
+		{ "the first is unknown", { 100, 0 }, { 101, 5000 }, false },
+		{ "the second is unknown", { 100, 5000 }, { 101, 0 }, false },
+	};
+
+	for (size_t i = 0; i < COUNT(rows); i++)
+		CHECK(rows[i].name, moment_pids_rise(rows[i].from, rows[i].to),
+		    rows[i].rise);
+}
+
 TEST(the_later_of_two_moments_is_found_in_either_order)
 {
 	const struct moment ascending[] = { { 0, 0 }, { 100, 7 }, { 100, 8 },

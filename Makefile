@@ -48,7 +48,7 @@ endif
 # Debian's musl-gcc works only with GCC.
 musl        = $(subst gnu,musl,$(shell dpkg-architecture -q DEB_HOST_MULTIARCH))
 musl_clang  = $(CC) -nostdlibinc -isystem /usr/include/$(musl) -B/usr/lib/$(musl) -L/usr/lib/$(musl) -Qunused-arguments
-musl_cc     = $(if $(findstring clang,$(CC)),$(musl_clang),env REALGCC=$(CC) musl-gcc)
+musl_cc     = $(if $(findstring clang,$(shell $(CC) --version)),$(musl_clang),env REALGCC=$(CC) musl-gcc)
 compiler   := $(if $(static),$(musl_cc),$(CC))
 CFLAGS     ?= -O2 -g
 PREFIX     ?= /usr/local

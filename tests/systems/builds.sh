@@ -15,7 +15,7 @@ trap 'rm -rf "$tmp"' EXIT
 # The libraries' headers, but no others of this machine's libc.
 mkdir -p "$tmp/include/openssl"
 ln -s /usr/include/hiredis /usr/include/argtable2.h "$tmp/include"
-ln -s /usr/include/openssl/*.h "/usr/include/$(cc -print-multiarch)"/openssl/*.h "$tmp/include/openssl"
+ln -s /usr/include/openssl/*.h "/usr/include/$(dpkg-architecture -q DEB_HOST_MULTIARCH)"/openssl/*.h "$tmp/include/openssl"
 
 # With the warnings that the program is built with.
 mapfile -t options < <(grep -oE -- ' -W[a-z][^ ]*' "$build/flags" | grep -v -- -Wl, | tr -d ' ' | sort -u)

@@ -29,8 +29,8 @@ a_user_has_sudo_and_the_source() {
 	apt-get update -qq
 	apt-get install -y -qq --no-install-recommends sudo
 	rm -r /var/lib/apt/lists/* # bootstrap.sh must fetch them itself
-	echo 'newcomer:*:1000:1000::/home/newcomer:/bin/bash' >>/etc/passwd
-	install -d -o 1000 -g 1000 /home/newcomer
+	echo 'newcomer:*:1000:1000::/newcomer:/bin/bash' >>/etc/passwd
+	install -d -o 1000 -g 1000 /newcomer
 	echo 'newcomer ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/newcomer
 	runuser --login newcomer -c "tar -xmf /srv/netflock-$version.tar.gz"
 }

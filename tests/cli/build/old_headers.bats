@@ -9,10 +9,9 @@ load ../../lib/runner/environment.sh
 new_calls() { cc -E -dM -include sys/syscall.h - </dev/null | sed -nE 's/^#define __NR_(\w+) (4[0-9]{2})$/\1 \2/p' | awk '$2 >= 403'; }
 
 @test "with old headers, every user of a new system call compiles, and has the kernel's number for it" {
-	local old=$BATS_TEST_TMPDIR calls name number users compiler
+	local old=$BATS_TEST_TMPDIR calls name number users
 	cd "$BATS_TEST_DIRNAME/../../.."
 	calls=$(new_calls)
-	read -ra compiler < <(make -s compiler VARIANT=)
 	mkdir "$old/sys"
 	{
 		echo '#include_next <sys/syscall.h>'
@@ -23,6 +22,6 @@ new_calls() { cc -E -dM -include sys/syscall.h - </dev/null | sed -nE 's/^#defin
 	done <<<"$calls" >"$old/numbers.c"
 	mapfile -t users < <(grep -rlE --include='*.c' "\b(SYS|__NR)_($(cut -d ' ' -f 1 <<<"$calls" | paste -sd '|'))\b" src tests/lib/tools)
 	[ ${#users[@]} -gt 0 ]
-	"${compiler[@]}" -std=c23 -D_GNU_SOURCE -isystem "$old" -Isrc -fsyntax-only "${users[@]}"
-	"${compiler[@]}" -std=c23 -isystem "$old" -fsyntax-only -include src/base/os/syscalls.h "$old/numbers.c"
+	cc -std=c23 -D_GNU_SOURCE -isystem "$old" -Isrc -fsyntax-only "${users[@]}"
+	cc -std=c23 -isystem "$old" -fsyntax-only -include src/base/os/syscalls.h "$old/numbers.c"
 }

@@ -47,21 +47,22 @@ backend_describe_request(struct text *line, const struct roster_request *q)
 	static const struct {
 		const char *word;
 		bool shows_text;
-	} kinds[] = { [ROSTER_READ] = { "roster" },
-		[ROSTER_READ_NAMES] = { "names" },
-		[ROSTER_PAUSE] = { "pause-crontab" },
-		[ROSTER_VISIT] = { "visit" },
-		[ROSTER_TAKE] = { "take" },
-		[ROSTER_LIST] = { "list", .shows_text = true },
-		[ROSTER_STORE] = { "store" },
-		[ROSTER_SYNCED] = { "synced", .shows_text = true },
-		[ROSTER_PROGRESS] = { "progress" },
-		[ROSTER_REPORT] = { "report", .shows_text = true },
-		[ROSTER_HAND_OVER] = { "hand-over", .shows_text = true },
-		[ROSTER_FINDINGS] = { "findings" },
-		[ROSTER_GUESSES] = { "guesses" },
-		[ROSTER_SOURCES] = { "sources" },
-		[ROSTER_LEAVE] = { "leave" } };
+	} kinds[] = { [ROSTER_READ] = { .word = "roster" },
+		[ROSTER_READ_NAMES] = { .word = "names" },
+		[ROSTER_PAUSE] = { .word = "pause-crontab" },
+		[ROSTER_VISIT] = { .word = "visit" },
+		[ROSTER_TAKE] = { .word = "take" },
+		[ROSTER_LIST] = { .word = "list", .shows_text = true },
+		[ROSTER_STORE] = { .word = "store" },
+		[ROSTER_SYNCED] = { .word = "synced", .shows_text = true },
+		[ROSTER_PROGRESS] = { .word = "progress" },
+		[ROSTER_REPORT] = { .word = "report", .shows_text = true },
+		[ROSTER_HAND_OVER] = { .word = "hand-over",
+		    .shows_text = true },
+		[ROSTER_FINDINGS] = { .word = "findings" },
+		[ROSTER_GUESSES] = { .word = "guesses" },
+		[ROSTER_SOURCES] = { .word = "sources" },
+		[ROSTER_LEAVE] = { .word = "leave" } };
 	const struct roster_progress *p = &q->progress;
 	bool is_heartbeat = q->operation == ROSTER_PROGRESS && !p->dispatched;
 

@@ -245,7 +245,7 @@ assert_linked() { assert_matches "$(readelf -dW "$NETFLOCK")" 'NEEDED.*libssl\.s
 
 @test "an ELF note tells packaging tools what is loaded" {
 	local object=$BATS_TEST_TMPDIR/note.o note=$BATS_TEST_TMPDIR/note
-	cc -O2 -I"$HERE/src" -c -o "$object" "$HERE/src/redis/tls/tls_dynamic.c"
+	cc -std=c23 -O2 -I"$HERE/src" -c -o "$object" "$HERE/src/redis/tls/tls_dynamic.c"
 	run --separate-stderr readelf -nW "$object"
 	assert_matches "$output" 'FDO .*(0x407c0c0a|DLOPEN_METADATA)'
 	assert_equal "$stderr" ""

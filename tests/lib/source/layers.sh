@@ -239,7 +239,7 @@ wrong_scripts() {
 		echo '}; (void)argc; for (unsigned i = 0; i < sizeof all / sizeof *all; i++)'
 		echo 'if (!strcmp(all[i]->name, argv[1])) fputs(argv[2][0] == 115 ? all[i]->sha1 : all[i]->source, stdout); return 0; }'
 	} >"$tmp/dump.c"
-	cc -Isrc -o "$tmp/dump" "$tmp/dump.c" build/script.c || { echo "does not compile"; return; }
+	cc -std=c23 -Isrc -o "$tmp/dump" "$tmp/dump.c" build/script.c || { echo "does not compile"; return; }
 	for op; do
 		"$tmp/dump" "$op" text | cmp -s - "build/lua/$op.lua" || echo "$op: the text is not build/lua/$op.lua"
 		sum=$(sha1sum <"build/lua/$op.lua")

@@ -133,6 +133,16 @@ assert_step() {
 	assert_step 's/--schedule/-n &/' '75 $'
 }
 
+@test "a rerun whose passes run outside the home gets their directory as HOME" {
+	mkdir home
+	printf '%s\n' '# netflock: job' '0 0 29 2 * pwd' >cron
+	old netflock --crontab cron --as-cron "$lock"
+	write_job 'HOME=$PWD/home netflock --crontab cron --as-cron --rerun $lock/job'
+	assert_results "0 $PWD\$" "0 $PWD/home\$"
+	assert_in_table HOME
+	assert_step 's|/home||' "0 $PWD\$"
+}
+
 @test "a check with two ages becomes two calls, and acquire of a pattern becomes a pause" {
 	old netflock --schedule @daily "$lock/a" true
 	old netflock "$lock/b" true

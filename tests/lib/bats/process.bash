@@ -101,6 +101,7 @@ slow_start() {
 		#include <sys/syscall.h>
 		#include <sys/timerfd.h>
 		#include <unistd.h>
+		#include "fortified.h"
 		static void reach(const char *call)
 		{
 			const char *go = getenv("SLOW_GO");
@@ -135,6 +136,7 @@ slow_start() {
 				reach("Ctrl-Z");
 			return n;
 		}
+		FORTIFIED(__read_chk, read);
 		int sigpending(sigset_t *set)
 		{
 			int r = (int)syscall(SYS_rt_sigpending, set, 8);
@@ -142,7 +144,7 @@ slow_start() {
 			return r;
 		}
 	EOF
-	cc -shared -fPIC -o "$BATS_TEST_TMPDIR/slow.so" "$BATS_TEST_TMPDIR/slow.c"
+	cc -shared -fPIC -I"$TESTS/lib/tools" -o "$BATS_TEST_TMPDIR/slow.so" "$BATS_TEST_TMPDIR/slow.c"
 	export SLOW_GO=$BATS_TEST_TMPDIR/go SLOW_REACHED=$BATS_TEST_TMPDIR/reached SLOW_AT=${1:-timerfd_create}
 	SLOW=(env "LD_PRELOAD=$BATS_TEST_TMPDIR/slow.so")
 }

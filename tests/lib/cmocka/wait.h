@@ -17,6 +17,7 @@
 
 #include "cmocka/clock.h"
 #include "cmocka/test.h"
+#include "tools/fortified.h"
 
 struct wait {
 	struct pollfd *fds;
@@ -74,6 +75,7 @@ wait_poll(struct pollfd *fds, nfds_t count, int timeout_ms)
 		clock_now = next;
 	}
 }
+FORTIFIED(__poll_chk, poll);
 
 int
 wait_ppoll(struct pollfd *fds, nfds_t count, const struct timespec *timeout,
@@ -86,5 +88,6 @@ wait_ppoll(struct pollfd *fds, nfds_t count, const struct timespec *timeout,
 	    (int)(timeout->tv_sec * 1000 +
 		  (timeout->tv_nsec + 999999) / 1000000));
 }
+FORTIFIED(__ppoll_chk, ppoll);
 
 #endif

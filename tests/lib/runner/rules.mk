@@ -35,7 +35,7 @@ build/tools/%: tests/lib/tools/%.c | build/tools
 	$(CC) $(language) -O2 $(warnings) -pthread -o $@ $<
 build/tools/%.so: tests/lib/tools/%.c | build/tools
 	$(CC) $(language) -O2 $(warnings) -shared -fPIC -o $@ $< -ldl
-$(tools): tests/lib/tools/old_headers.h src/base/os/syscalls.h
+$(tools): tests/lib/tools/fortified.h tests/lib/tools/old_headers.h src/base/os/syscalls.h
 build/bench: $(filter-out %/floor.c,$(wildcard tests/systems/bench/*.c)) tests/systems/bench/bench.h build/libnetflock.a | build/tools
 	$(CC) $(language) -D_FILE_OFFSET_BITS=64 -O2 $(warnings) -Isrc -o $@ $(filter %.c %.a,$^) $(LDFLAGS) $(pkg_libs)
 build/bench-floor: tests/systems/bench/floor.c | build/tools

@@ -13,6 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "fortified.h"
+
 #define FDS 64
 #define SLICE_MS 5
 
@@ -108,12 +110,4 @@ poll(struct pollfd *fds, nfds_t n, int timeout)
 			return (int)r;
 	}
 }
-
-/* What a fortified program calls if N is not known when it is compiled. */
-int __poll_chk(struct pollfd *fds, nfds_t n, int timeout, size_t size);
-int
-__poll_chk(struct pollfd *fds, nfds_t n, int timeout, size_t size)
-{
-	(void)size;
-	return poll(fds, n, timeout);
-}
+FORTIFIED(__poll_chk, poll);

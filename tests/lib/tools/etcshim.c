@@ -10,6 +10,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "fortified.h"
+
 static int
 open_at(const char *path, int flags, unsigned mode)
 {
@@ -35,3 +37,5 @@ open_at(const char *path, int flags, unsigned mode)
 
 OPEN(open)
 OPEN(open64)
+FORTIFIED(__open_2, open);
+FORTIFIED(__open64_2, open64);

@@ -16,6 +16,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "fortified.h"
+
 #define FDS_MAX 64
 
 int
@@ -48,6 +50,7 @@ read(int fd, void *buf, size_t nbytes)
 	}
 	return n;
 }
+FORTIFIED(__read_chk, read);
 
 ssize_t
 recv(int fd, void *buf, size_t n, int flags)
@@ -63,6 +66,7 @@ recv(int fd, void *buf, size_t n, int flags)
 	errno = ECONNRESET;
 	return -1;
 }
+FORTIFIED(__recv_chk, recv);
 
 static void
 silence_inherited(void)

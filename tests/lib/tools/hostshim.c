@@ -12,6 +12,8 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "fortified.h"
+
 int
 uname(struct utsname *name)
 {
@@ -39,3 +41,4 @@ gethostname(char *name, size_t len)
 	memcpy(name, host, strlen(host) + 1);
 	return 0;
 }
+FORTIFIED(__gethostname_chk, gethostname);

@@ -23,6 +23,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "fortified.h"
+
 #define SECOND INT64_C(1000000000)
 #define RECOUNT_MS 5 /* no event announces that a job hangs */
 
@@ -158,3 +160,4 @@ poll(struct pollfd *fds, nfds_t nfds, int timeout)
 		announce_sleep(-1);
 	return real_poll(fds, nfds, timeout);
 }
+FORTIFIED(__poll_chk, poll);

@@ -28,7 +28,7 @@ subscribed() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
 # Do "$@" with a netflock that has $S.c in front of the C library.
 shimmed() {
 	needs_glibc
-	cc -shared -fPIC -o "$S.so" "$S.c" -ldl
+	cc -shared -fPIC -I"$TESTS/lib/tools" -o "$S.so" "$S.c" -ldl
 	export PLAIN="$NETFLOCK"
 	printf '#!/bin/sh\nLD_PRELOAD=%s ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 exec "$PLAIN" "$@"\n' "$S.so" >"$S.netflock"
 	chmod +x "$S.netflock"
@@ -575,6 +575,8 @@ is_not_held() { ! is_held; }
 			return (int)syscall(SYS_openat, directory, strcmp(path, getenv("STAT")) == 0 ? getenv("STAT_SHOWN") : path, flags, 0600);
 		}
 		int openat64(int directory, const char *path, int flags, ...) __attribute__((alias("openat")));
+		#include "fortified.h"
+		FORTIFIED(__openat64_2, openat);
 	EOF
 	shimmed try acquire --pid $$ x
 	assert_status 64

@@ -11,6 +11,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "fortified.h"
+
 static int
 missing(const char *path)
 {
@@ -45,3 +47,4 @@ openat(int directory, const char *path, int flags, ...)
 }
 int openat64(int directory, const char *path, int flags, ...)
     __attribute__((alias("openat")));
+FORTIFIED(__openat64_2, openat);

@@ -10,11 +10,14 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "fortified.h"
+
 #define BURST 40
 
 int openat(int directory, const char *path, int flags, unsigned mode);
 int openat64(int directory, const char *path, int flags, unsigned mode)
     __attribute__((alias("openat")));
+FORTIFIED(__openat64_2, openat);
 
 static bool
 must_fail(const char *path)

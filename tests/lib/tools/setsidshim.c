@@ -10,9 +10,12 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "fortified.h"
+
 int openat(int directory, const char *path, int flags, unsigned mode);
 int openat64(int directory, const char *path, int flags, unsigned mode)
     __attribute__((alias("openat")));
+FORTIFIED(__openat64_2, openat);
 
 int
 openat(int directory, const char *path, int flags, unsigned mode)

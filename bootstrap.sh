@@ -74,7 +74,7 @@ fi
 if asked suite || asked mutants || asked soak || asked check-gvisor; then packages="$packages $suite"; fi
 if asked suite || asked check-all; then packages="$packages $full"; fi
 if asked asan || asked tsan || asked check-sanitizers || asked check-all || asked VARIANT=asan || asked VARIANT=tsan; then
-	packages="$packages $suite" clang="$clang libclang-rt-22-dev"
+	packages="$packages $suite" clang="$clang libclang-rt-22-dev llvm-22"
 fi
 if asked valgrind; then packages="$packages $suite valgrind libc6-dbg"; fi
 if asked fuzz; then packages="$packages clang-22 libclang-rt-22-dev"; fi

@@ -106,7 +106,7 @@ health_of() { netflock status --json "$1" | jq -r '.[].health'; }
 
 @test "a line that raises a false alarm does not in its rewritten form, which still shows a failure" {
 	local rows row lines
-	mapfile -t rows < <(sed -n '/^<!-- table: quiet-lines/,/^#/ s/^| `\(.*\)` | `\(.*\)` |$/\1\t\2/p' "$PAGE" | tr -d '\\')
+	mapfile -t rows < <(sed -n '/^<!-- table: quiet-lines/,/^#/ s/^| `\(.*\)` | `\(.*\)` |$/\1\t\2/p' "$PAGE" | sed 's,\\|,|,g')
 	assert_equal "${#rows[@]}" 2 rows
 	use_shop
 	for row in "${rows[@]}"; do

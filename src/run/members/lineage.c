@@ -162,26 +162,29 @@ struct collection {
 	struct tree *tree;
 	tree_found *found;
 	void *arg;
-	bool only_new; /* the search has begun at the first new pid */
+	bool only_new;	      /* the search has begun at the first new pid */
+	struct moment latest; /* the last result of moment_now() */
 };
 
 static bool
-is_past_new_pids(const struct lineage *l, pid_t pid)
+is_past_new_pids(struct collection *c, pid_t pid)
 {
-	struct moment now = moment_now();
-
-	return moment_pids_rise(l->pids, now) && pid > now.newest;
+	if (pid <= c->latest.newest)
+		return false;
+	c->latest = moment_now();
+	return moment_pids_rise(c->lineage->pids, c->latest) &&
+	       pid > c->latest.newest;
 }
 
 /* A scan_visit. */
 static bool
 collect(void *arg, pid_t pid)
 {
-	const struct collection *c = arg;
+	struct collection *c = arg;
 	const struct lineage *l = c->lineage;
 	struct tree_process p;
 
-	if (c->only_new && is_past_new_pids(l, pid))
+	if (c->only_new && is_past_new_pids(c, pid))
 		return false;
 	if (!lineage_is_related(l, pid) || !tree_identify(pid, &p) ||
 	    tree_find(c->tree, &p) != NULL || !lineage_is_orphan(l, &p))

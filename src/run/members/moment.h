@@ -36,8 +36,9 @@ struct moment moment_load(const struct moment_cell *cell);
 /* INSTANT is on the clock of deadline_now(). */
 struct moment moment_at(int64_t instant, pid_t newest);
 /*
- * Whether the processes that have started between the two are certain to have
- * the pids between theirs.  That needs two close results of moment_now().
+ * Whether the processes that have started between the two have the pids between
+ * theirs.  That needs two results of moment_now() within 0.1 s, and assumes
+ * that the system does not use all of its pids in that time.
  */
 bool moment_pids_rise(struct moment from, struct moment to);
 /* Whether P started after M.  True if /proc hides the start. */

@@ -78,12 +78,13 @@ shells_and_man_find_their_files() {
 	zsh -fc 'autoload compinit; compinit -D; echo $_comps[netflock]' | grep -x _netflock
 	fish -c 'complete -C "netflock --min-h"' | grep -e --min-hold
 	for page in man/*.[1-8]; do man -w "${page##*.}" "$(basename "${page%.*}")"; done
-	diff -r -I 'CHANGES\.md\|changelog\.gz' -x draw.py -x internals docs /usr/share/doc/netflock/docs
+	diff -r -x draw.py -x internals -x '*.md' docs /usr/share/doc/netflock/docs
 	[ "$(ls /usr/share/doc/netflock/docs/internals)" = protocol.md ]
 	# The package installs CHANGES.md as changelog.gz, and its pages must link to that.
 	zcmp CHANGES.md /usr/share/doc/netflock/changelog.gz
-	grep -F '(changelog.gz)' /usr/share/doc/netflock/README.md
-	grep -F '(../changelog.gz)' /usr/share/doc/netflock/docs/install.md
+	for page in README.md docs/*.md; do
+		sed 's/CHANGES\.md[#a-z-]*)/changelog.gz)/g' "$page" | diff - "/usr/share/doc/netflock/$page"
+	done
 	if grep -rE 'CHANGES\.md[#)]' /usr/share/doc/netflock; then return 1; fi
 }
 

@@ -69,12 +69,13 @@ assert_installs_what_was_built() {
 @test "make: without CC, the compiler is a recent cc, or else gcc-16, or else clang-22" {
 	local row versions name
 	mkdir "$tree/bin"
-	# The major versions of cc and of gcc-16, where 0 stands for a missing program.
-	for row in '16 16 cc' '17 0 cc' '15 16 gcc-16' '12 0 clang-22' '0 0 clang-22'; do
+	# The major versions of cc and of gcc-16.  With "-", the program exits as the shell does for a missing one.
+	for row in '16 16 cc' '17 - cc' '15 16 gcc-16' '12 - clang-22' '- - clang-22'; do
 		read -ra versions <<<"$row"
 		for name in cc gcc-16; do
 			printf '#!/bin/sh\nexec %s -undef -U__GNUC__ -D__GNUC__=%s "$@"\n' "$(command -v cc)" "${versions[0]}" |
 				install /dev/stdin "$tree/bin/$name"
+			[ "${versions[0]}" != - ] || printf '#!/bin/sh\nexit 127\n' >"$tree/bin/$name"
 			versions=("${versions[@]:1}")
 		done
 		assert_equal "$(PATH=$tree/bin:$PATH make_it compiler)" "${row##* }" "$row"

@@ -40,9 +40,10 @@ assert_same_jobs() {
 	assert_same_jobs
 }
 
-has_made_pass() { [ "$(fleet '.hosts[].role')" = active ] && [ "$(wc -l <"$STARTS")" -ge "$1" ]; }
-# run_loop STARTS: stop it after its first pass, when so many jobs have started in all.
+has_made_pass() { [ -e "$1" ] && ! pgrep -P "$PID" >/dev/null; }
+# run_loop MARK: stop it after its first pass.  The last job is new, so it runs even if all other jobs are skipped.
 run_loop() {
+	crontab "$(entry named '* * * * *')" '* * * * * flock -n file ./note plain' "$(entry "$1" '* * * * *' '' "touch $PWD/$1")"
 	background "$NETFLOCK" --crontab "$FILE" --as-cron --loop shop
 	wait_until has_made_pass "$1"
 	kill "$PID"
@@ -51,14 +52,12 @@ run_loop() {
 }
 
 @test "a loop is restarted with this version, and then with the release again, and no due time is lost or repeated" {
-	local step side minute notes
-	crontab "$(entry named '* * * * *')" '* * * * * flock -n file ./note plain'
-	for step in 'old 15 2' 'new 15 2' 'new 16 4' 'old 16 4' 'old 17 6'; do
-		read -r side minute notes <<<"$step"
-		clock "03:$minute"
-		$side run_loop "$notes"
+	local step
+	for step in old-15 new-15 new-16 old-16 old-17; do
+		clock "03:${step#*-}"
+		${step%-*} run_loop $step
 	done
-	assert_noted {named,plain}' 02 03:'{15,16,17}
+	assert_noted {named,plain}' 02 03:'{15,16,17} {old,new}'-15 02 03:15' {old,new}'-16 02 03:16' 'old-17 02 03:17'
 	old assert_alarms
 	assert_same_jobs
 }

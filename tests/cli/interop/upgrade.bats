@@ -77,7 +77,7 @@ assert_step() {
 	node_kill y
 	node_kill z
 	write_job "REDISCLI_AUTH=any netflock -u $NETFLOCK_URL --user jobs --connect-timeout $(lasting 1000)ms \$lock echo ran"
-	assert_results '0 ran' '(69|77) '
+	assert_results '0 ran' '69 .*allow \+sentinel'
 	assert_in_table +wait
 	assert_in_table '+sentinel\|master'
 	on a ACL SETUSER jobs +wait

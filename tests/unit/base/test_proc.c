@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -58,6 +59,10 @@ TEST(a_file_of_several_pages_is_read_until_the_buffer_is_full)
 {
 	static char text[10000];
 
+	/* A static program has too few mappings.  Shared ones never merge. */
+	for (int i = 0; i < 20; i++)
+		assert_true(mmap(NULL, 1, PROT_READ, MAP_SHARED | MAP_ANONYMOUS,
+				-1, 0) != MAP_FAILED);
 	assert_int_equal(
 	    proc_read("self/smaps", text, sizeof(text)), sizeof(text) - 1);
 	assert_int_equal(strlen(text), sizeof(text) - 1);

@@ -81,8 +81,9 @@ queue_up(struct crowd *c, int number)
 	c->all[number] = new_lock("scale");
 	if (perform(c->all[number], LOCK_QUEUE, &c->ask_again[number]) != RESULT_WAITING)
 		die("scale: a lock that is held was given to another one");
-	lock_watch(c->all[number], fds, &wake_at);
-	epoll_ctl(c->epoll, EPOLL_CTL_ADD, fds[0].fd, &event);
+	for (int i = lock_watch(c->all[number], fds, &wake_at); i-- > 0;)
+		if (fds[i].fd != -1)
+			epoll_ctl(c->epoll, EPOLL_CTL_ADD, fds[i].fd, &event);
 }
 
 /* Returns who has got the lock by that, or -1. */
@@ -95,7 +96,7 @@ ask_again(struct crowd *c)
 		return -1;
 	for (int i = 0; i < c->count; i++)
 		if (i != c->holder && c->ask_again[i] <= now &&
-		    perform(c->all[i], LOCK_QUEUE, &c->ask_again[i]) == RESULT_GRANTED)
+		    perform(c->all[i], LOCK_QUEUE, &c->ask_again[i]) != RESULT_WAITING)
 			return i;
 	c->look_again = now + 100 * DEADLINE_MS;
 	return -1;
@@ -105,9 +106,12 @@ static int
 next_holder(struct crowd *c)
 {
 	struct epoll_event event;
+	int64_t limit = deadline_now() + TIME;
 	int who;
 
 	do {
+		if (deadline_now() > limit)
+			die("scale: no waiter was granted the released lock");
 		if (epoll_wait(c->epoll, &event, 1, 100) == 1 &&
 		    perform(c->all[event.data.u32], LOCK_HEAR, &c->ask_again[event.data.u32]) == RESULT_GRANTED)
 			return (int)event.data.u32;

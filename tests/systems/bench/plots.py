@@ -59,8 +59,10 @@ def overhead(values):
 
 
 def fairness(values):
-    high = math.ceil(max(values.values()))
-    bars("fairness", "The longest wait / the median wait, with 8 contenders at any time", values, range(high + 1), lambda ratio: ratio / high)
+    step = 1 if max(values.values()) <= 10 else 10
+    high = step * math.ceil(max(values.values()) / step)
+    marks = range(0, high + 1, step)
+    bars("fairness", "The longest wait / the median wait, with 8 contenders at any time", values, marks, lambda ratio: ratio / high)
 
 
 def hand_over(curves):

@@ -57,6 +57,7 @@ linger() {
 
 # bats test_tags=pid,own-code
 @test "a release in the trap of a killed script does not free the lock beside its step" {
+	needs_kernel pidfd
 	background bash -c 'token=$("$NETFLOCK" acquire $1 --stop-timeout 10m --pid $$ "$0") || exit
 		trap "\"$NETFLOCK\" release $1 $0 $token" EXIT; env --ignore-signal=TERM sh -c "echo \$\$; exec sleep 600"; true' "$lock" "$AS"
 	wait_for_line "$OUT" .

@@ -28,12 +28,10 @@ flush() { $R FLUSHDB >/dev/null; }
 evict() { server_evict_until nothing_expires; }
 nothing_expires() { ! $R INFO keyspace | grep -q 'expires=[1-9]'; }
 
-# The server keeps a lease for so many twelfths of its ttl.
-TWELFTHS=13
 # A holder renews as soon as it has subscribed, and that must not be what restores its lock.
 have_renewed() {
-	netflock status --json "$lock" | jq -e --argjson twelfths "$TWELFTHS" --argjson cluster_ms $((${NODE_TIMEOUT:-0} * 3 / 2)) \
-		'[.. | objects | select(.ttl_ms) | .held_ms + .lease_ms > .ttl_ms * $twelfths / 12 + $cluster_ms + 50] |
+	netflock status --json "$lock" | jq -e --argjson cluster_ms $((${NODE_TIMEOUT:-0} * 3 / 2)) \
+		'[.. | objects | select(.ttl_ms) | .held_ms + .lease_ms > .ttl_ms * 13 / 12 + $cluster_ms + 50] |
 			length > 0 and all' >/dev/null
 }
 hold_idle() {
@@ -297,7 +295,7 @@ waited() {
 
 @test "a holder of the last release is recalled" {
 	use_release
-	TWELFTHS=12 old hold_idle
+	old hold_idle
 	assert_survives flush
 }
 

@@ -17,7 +17,7 @@ PROTOCOLS="python-redis-lock redis-py redilock portalocker"
 
 # The released client_user.py loads the released Lua scripts.
 python_turn() {
-	PYTHONPATH=$RELEASED/contrib background /usr/bin/python3 -B "$RELEASED/tests/interop/client_user.py" "$lock" "$1" once
+	PYTHONPATH=$RELEASED/contrib background /usr/bin/python3 -B "$RELEASED/tests/cli/interop/client_user.py" "$lock" "$1" once
 }
 turn_by() { if [ "$1" = python ]; then python_turn "$2"; else "$1" take_turn "$2"; fi; }
 

@@ -4,7 +4,7 @@
 
 # $RELEASED is its tree and $OLD its program.
 use_release() {
-	RELEASED=$HERE/build/released/447f410f
+	RELEASED=$HERE/build/released/b99aa3eb
 	OLD=$RELEASED/build/netflock
 	export TURNS=$BATS_TEST_TMPDIR/turns
 	[ -x "$OLD" ] || fail "$OLD is missing: run 'make suite' in a full clone"

@@ -233,7 +233,7 @@ check_extra_job() {
 	assert_equal "$(watched)" ''
 }
 
-@test "a job's line outlasts a standby of the release, but is not shown once the release may have moved it" {
+@test "a job's line follows the active host, whichever program that has" {
 	crontab "$(entry job @monthly)"
 	new on_host a
 	clock 03:16
@@ -242,7 +242,8 @@ check_extra_job() {
 	assert_equal "$(new job .source.line shop/job)" 2
 	crontab '# a remark' "$(<"$FILE")"
 	old on_host a
-	assert_matches "$(new job .source.line shop/job)" '^(null|3)$' line
-	new on_host a
 	assert_equal "$(new job .source.line shop/job)" 3
+	crontab '# another' "$(<"$FILE")"
+	new on_host a
+	assert_equal "$(old job .source.line shop/job)" 4
 }

@@ -20,10 +20,8 @@ assert_busy() { # CALL...
 statuses() { netflock history --json "$1" | jq -r 'map(.status) | join(" ")'; }
 health() { job 'select(.schedule) | .health' 'shop/*' | sort | xargs; }
 
-# $UNKNOWN_KEYS are the keys of the report that the reader does not have.
 check_locks() {
-	assert_json_kept "$(grep '^{' "$STORED/$VERSION.txt" | jq -c "del(.. | objects | .[${UNKNOWN_KEYS:-empty}])")" "$(report)" \
-		ago_ms age_ms held_ms lease_ms
+	assert_json_kept "$(grep '^{' "$STORED/$VERSION.txt")" "$(report)" ago_ms age_ms held_ms lease_ms
 	assert_busy '--once-per 1d daily' kept slots other
 	netflock -n --slots 2 slots -- true
 	netflock -n daily -- true
@@ -85,11 +83,6 @@ check_release() { # VERSION
 @test "the data of 1.6.0 opens" { check_release 1.6.0; }
 @test "the data of 2.0.0 opens" { check_release 2.0.0; }
 @test "the data of 3.0.0 opens" { check_release 3.0.0; }
-
-@test "the data of 3.0.0 opens with 2.0.0, so a host can go back" {
-	use_release_with_clock
-	UNKNOWN_KEYS='"source", "attempts_left"' old check_release 3.0.0
-}
 
 @test "a script renews its lease of 0.1 on all its locks, and the last release honours it" {
 	use_release_with_clock

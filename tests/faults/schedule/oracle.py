@@ -59,24 +59,22 @@ def overlaps(periods, begin, end):
     return any(period.start <= end and begin < period.stop for period in periods)
 
 
-def period_faults(days, has_old):
-    """With HAS_OLD, a host has the last release, which runs the job for its own due time too, and warns more."""
+def period_faults(days):
     for number, day in enumerate(days):
         when = utc(day.periods[0].start)
         for period in day.periods:
             dues = [due for due in day.dues if due in period]
             if not dues:
                 yield f"lost period: {utc(period.start)}"
-            elif len(dues) > (len(set(dues)) if has_old else 1):
+            elif len(dues) > 1:
                 yield f"repeated period: runs for {list(map(utc, dues))}"
         # A host counts until it has missed its next call.
         agree = len(set().union(*(each.clocks for each in days[max(number - 2, 0):number + 1]))) == 1
         if day.coexist and day.check.returncode != 1:
             yield f"missing alarm: the zones differ at {when}"
-        if agree and not has_old and day.check.returncode != 0:
+        if agree and day.check.returncode != 0:
             yield f"false alarm: {day.check.stdout} at {when}"
-        yield from (f"false complaint: {text}" for text in day.complaints
-                    if agree and not has_old or not ZONE_WARNING.search(text))
+        yield from (f"false complaint: {text}" for text in day.complaints if agree or not ZONE_WARNING.search(text))
 
 
 @dataclasses.dataclass

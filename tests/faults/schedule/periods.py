@@ -104,7 +104,7 @@ class Zones(OneJob):
     def play(self, plans):
         """Return the faults."""
         days = [self.play_day(FIRST_DAY + number * DAY, plan) for number, plan in enumerate(plans)]
-        return list(period_faults(days, has_old=any(machine.host.program != NETFLOCK for machine in self.machines)))
+        return list(period_faults(days))
 
 
 @dataclasses.dataclass(frozen=True)

@@ -70,7 +70,7 @@ build/lua build/tools $B/obj $B/unit $B/targets:
 programs: $B/netflock $(if $(filter --sanitizers,$(T)),$(call units_with,sanitized),$(call units_with,tier=quick) $(fuzzers)) $(tools) \
 	$(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
 unit-programs: $(units)
-ci-programs: build/released/447f410f/build/netflock programs $(units) $B/due-times build/promtool build/cron
+ci-programs: build/released/b99aa3eb/build/netflock programs $(units) $B/due-times build/promtool build/cron
 suite: ci-programs build/nginx build/node
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,$(if $(filter --ci,$(selection)),ci-programs,suite))
@@ -147,8 +147,8 @@ build/bench-etcd:
 		for package in *; do dpkg -x "$$package" .. || exit; done && mv ../../$(@F).new ../../$(@F)) >/dev/null 2>&1 || :
 bench: $B/netflock build/bench build/bench-floor $(if $(wildcard build/static/netflock),build/bench-floor-static) build/tools/rss \
 		build/tools/clockshim.so build/tools/fastclockshim.so build/tools/hostshim.so \
-		$(if $(filter start hand-over baseline jobs crontab fleet idle outage supervisor,$(T)),,build/released/447f410f/build/netflock) \
-		$(if $(filter all full baseline supervisor,$(or $(T),all)),build/optimised/447f410f/build/netflock) \
+		$(if $(filter start hand-over baseline jobs crontab fleet idle outage supervisor,$(T)),,build/released/b99aa3eb/build/netflock) \
+		$(if $(filter all full baseline supervisor,$(or $(T),all)),build/optimised/b99aa3eb/build/netflock) \
 		$(if $(filter start hand-over baseline server jobs crontab fleet idle outage supervisor,$(T)),,build/bench-etcd build/node)
 	@build/bench $B/netflock $(T)
 bench-plots:

@@ -8,7 +8,7 @@ ROOT = Path(__file__).resolve().parents[3]
 BUILD = ROOT / "build"
 TOOLS = BUILD / "tools"
 NETFLOCK = os.path.abspath(os.environ.get("NETFLOCK") or BUILD / "netflock")
-RELEASED = str(BUILD / "released/447f410f/build/netflock")
+RELEASED = str(BUILD / "released/b99aa3eb/build/netflock")
 
 
 def environment(url):

@@ -7,7 +7,7 @@
 
 #include "bench.h"
 
-#define RELEASE "build/optimised/447f410f/build/netflock"
+#define RELEASE "build/optimised/b99aa3eb/build/netflock"
 #define BATCHES 30
 #define WAITERS 20
 #define MILLION 1e6

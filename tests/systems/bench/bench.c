@@ -183,7 +183,7 @@ baseline_rows(enum effort effort)
 {
 	if (effort == QUICK)
 		return;
-	heading("a wrap and a hand-over relative to 2.0.0, medians");
+	heading("a wrap and a hand-over relative to 3.0.0, medians");
 	bench_baseline();
 }
 
@@ -239,7 +239,7 @@ supervisor_rows(enum effort effort)
 {
 	if (effort == QUICK)
 		return;
-	heading("watching a job: processor time relative to 2.0.0, medians");
+	heading("watching a job: processor time relative to 3.0.0, medians");
 	bench_by_script("tests/systems/bench/supervisor.py", 3);
 }
 

@@ -160,7 +160,7 @@ def against_release(netflock, servers, rounds):
         pairs = [(Calls(netflock, one, case), Calls(RELEASED, other, case)) for one, other in zip(ours, theirs)]
         results = [{calls.program: microseconds_per_call(calls.server, calls) for calls in random.sample(pair, 2)}
                    for pair in islice(cycle(pairs), rounds)]
-        print_ratio(f"{case.what} / 2.0.0", results, netflock, RELEASED)
+        print_ratio(f"{case.what} / 3.0.0", results, netflock, RELEASED)
 
 
 def main(netflock, rounds):

@@ -25,7 +25,7 @@ from common import row, workplace
 from tools.program import BUILD
 from tools.servers import Servers, url
 
-RELEASED = str(BUILD / "optimised/447f410f/build/netflock")
+RELEASED = str(BUILD / "optimised/b99aa3eb/build/netflock")
 VERSIONS = ("current", "released")
 GOAL = 1.10  # no slower, within the noise
 

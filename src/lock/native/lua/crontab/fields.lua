@@ -14,14 +14,13 @@ function fields.get(name)
   return fields.find(name) or ''
 end
 
--- Further names and texts are written by the same command, and must not be read in this request.
-function fields.set(name, text, ...)
+function fields.set(name, text)
   if fields.find(name) == text then return end
   -- This must be the first write (rules.md: a full server).
   if not is_prolonged then
     is_prolonged = redis.call('PEXPIRE', KEYS[1], require('storage/retention_other').ROSTER) == 1
   end
-  redis.call('HSET', KEYS[1], name, text, ...)
+  redis.call('HSET', KEYS[1], name, text)
   cache[name] = text
 end
 

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
--- Which file and lines define the jobs (protocol.md, "Crontabs").  A text counts only while the latest visit of its
--- host confirms it, so that readers get no line rather than an outdated one.
+-- Which file and lines define the jobs (protocol.md, "Crontabs").  The active host's text counts while the state has its
+-- hash, and a standby's until that host's next visit, so that readers get no line rather than an outdated one.
 
 local fields = require('crontab/fields')
 local hosts = require('crontab/hosts')
@@ -18,15 +18,13 @@ function sources.store(host, hash, text, state)
   if not visit then return end
   if state.host ~= host then return fields.set('sources:standby', visit .. '\n' .. text) end
   fields.set('sources', text)
-  fields.set('sources:visit', visit)
   state.sources = hash
 end
 
 -- The texts of the active host and of a standby.  Either may be nil.
 function sources.read(state)
-  local is_confirmed = state.sources ~= '' or fields.get('sources:visit') == visit_of(state.host)
   local visit, name, text = fields.get('sources:standby'):match('^(%S+ ([^\n]*))\n(.*)$')
-  return is_confirmed and fields.find('sources') or nil, visit and visit == visit_of(name) and text or nil
+  return state.sources ~= '' and fields.find('sources') or nil, visit and visit == visit_of(name) and text or nil
 end
 
 return sources

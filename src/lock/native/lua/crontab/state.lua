@@ -33,9 +33,8 @@ function states.encode(state)
     .. (state.sources ~= '' and '\n' .. state.sources or '')
 end
 
--- The further arguments are as for fields.set().
-function states.write(state, ...)
-  fields.set('state', states.encode(state), ...)
+function states.write(state)
+  fields.set('state', states.encode(state))
 end
 
 return states

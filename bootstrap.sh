@@ -52,8 +52,8 @@ suite="$suite python3-croniter libfaketime lua5.4"
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib tcc"; fi
 # For systemd-analyze. The package does not change the init system, but apt would remove elogind for it.
 have systemd-analyze || have loginctl || suite="$suite systemd"
-# Only the third tier needs this.  make unpacks nginx, because its package would start a daemon.
-full='ansible-core'
+# Only the third tier needs this.  make unpacks nginx and sshd, because their packages would start a daemon.
+full='ansible-core default-jdk-headless gnupg libwrap0 openssh-client rsync screen tmux'
 if asked demo; then packages="$packages $server"; fi
 if asked static; then packages="$packages musl-tools dpkg-dev"; fi
 if asked check-offline; then packages="$packages libcmocka-dev"; fi

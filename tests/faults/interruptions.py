@@ -149,6 +149,29 @@ def await_true(what, condition, seconds=45):
         time.sleep(0.02)
 
 
+def await_survey():
+    """Surveys show in the bytes that the keeper's main thread has read.  The second began after this call."""
+    keeper = next(pid for pid, words in processes.living() if words.startswith("lock-"))
+
+    def count():
+        return int(Path(f"/proc/{keeper}/task/{keeper}/io").read_text().split()[1])
+
+    def has_surveyed():
+        return count() > before + 100 and ") S " in Path(f"/proc/{keeper}/stat").read_text()
+
+    for _ in range(2):
+        before = count()
+        await_true("no survey", has_surveyed)
+
+
+def end_descendants():
+    while left := processes.living():
+        send(signal.SIGKILL, *[pid for pid, _ in left])
+    with contextlib.suppress(ChildProcessError):
+        while os.wait():
+            pass
+
+
 class Contest:
     """A job in DIRECTORY, and the next one, which waits for its lock.  ROOT is a workplace()."""
 
@@ -298,7 +321,7 @@ class Cell(Contest):
     def play(self):
         self.start_job()
         await_true("a bystander did not start", lambda: all(map(self.is_alive, self.bystanders())))
-        self.await_survey()
+        await_survey()
         (self.directory / "go").write_text("\n")
         self.queue_next(then="sleep 0.15")  # long enough for a worker that still runs to show itself
         self.await_discovery()
@@ -337,34 +360,16 @@ class Cell(Contest):
         if self.workload == "trap" and self.stop not in (*LOSSES, "fail-reset", "kill-group", "kill-pattern"):
             await_true("the trap's daemon was stopped", lambda: self.is_alive("restarted"), 5)
 
-    def await_survey(self):
-        """Surveys show in the bytes that the keeper's main thread has read.  The second began after this call."""
-        keeper = next(pid for pid, words in processes.living() if words.startswith("lock-"))
-
-        def count():
-            return int(Path(f"/proc/{keeper}/task/{keeper}/io").read_text().split()[1])
-
-        def has_surveyed():
-            return count() > before + 100 and ") S " in Path(f"/proc/{keeper}/stat").read_text()
-
-        for _ in range(2):
-            before = count()
-            await_true("no survey", has_surveyed)
-
     def await_discovery(self):
         """An untagged orphan is found only if the keeper has seen it before, or the script leads its group."""
         untagged = self.workload in NEED_ROOT or self.form == "link"
         if self.workload == "unkillable" and self.form not in (*BY_PID, "descriptor"):
             await_true("no warning", lambda: "cannot be killed" in self.read("said"))
         elif self.workload == "trap" or (untagged and (self.stop == "timeout" or self.workload in DETACHED)):
-            self.await_survey()  # only a survey shows a trap
+            await_survey()  # only a survey shows a trap
 
     def clean_up(self):
-        while left := processes.living():
-            send(signal.SIGKILL, *[pid for pid, _ in left])
-        with contextlib.suppress(ChildProcessError):
-            while os.wait():
-                pass
+        end_descendants()
         if self.terminal:
             self.terminal.close()
 

@@ -105,7 +105,7 @@ class ProgramCell(interruptions.Cell):
     def await_discovery(self):
         """The step has to stay in the job through several surveys."""
         await_true("the work stalls", lambda: len(self.read("progress").split()) >= PROGRESS_BEFORE_STOP)
-        self.await_survey()
+        interruptions.await_survey()
 
     def survivor_keeps_lock(self):
         """The program has the descriptor, and survives if only its shell is killed."""

@@ -59,6 +59,8 @@ build/cron:
 	@sh tests/lib/tools/unpack.sh cron /usr/sbin/cron $@ || echo '$@: cannot fetch the package cron, so faults/schedule/cron will fail' >&2
 build/nginx:
 	@sh tests/lib/tools/unpack.sh nginx /usr/sbin/nginx $@ || echo '$@: cannot fetch the package nginx, so faults/programs will fail' >&2
+build/sshd:
+	@sh tests/lib/tools/unpack.sh openssh-server /usr/sbin/sshd $@ || echo '$@: cannot fetch the package openssh-server, so faults/scenes will fail' >&2
 build/runsc:
 	@sh tests/lib/tools/unpack.sh runsc /usr/bin/runsc $@ trixie
 build/lua build/tools $B/obj $B/unit $B/targets:
@@ -71,7 +73,7 @@ programs: $B/netflock $(if $(filter --sanitizers,$(T)),$(call units_with,sanitiz
 	$(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
 unit-programs: $(units)
 ci-programs: build/released/b99aa3eb/build/netflock programs $(units) $B/due-times build/promtool build/cron
-suite: ci-programs build/nginx build/node
+suite: ci-programs build/nginx build/sshd build/node
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,$(if $(filter --ci,$(selection)),ci-programs,suite))
 	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B VARIANT=$(VARIANT) tests/run $(selection)

@@ -4,11 +4,13 @@
 #include <errno.h>
 #include <spawn.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/wait.h>
 
 #include "base/error/failure.h"
 #include "base/os/search.h"
 #include "base/text/patterns.h"
+#include "base/text/programs.h"
 #include "base/text/shell.h"
 #include "base/text/span.h"
 
@@ -41,21 +43,54 @@ splits(const char *shell)
 	return WIFEXITED(status) && WEXITSTATUS(status) != 0;
 }
 
+struct check {
+	const char *search;
+	const char *script; /* it has been examined; or NULL */
+	const char *arrow;  /* of the first "&>" that is split; or NULL */
+};
+
+/* A shell_visit. */
+static void
+note_background(void *found, struct span token, int)
+{
+	*(bool *)found |= span_is(token, "&");
+}
+
+/* A programs_visit.  An inner shell may be in the background on purpose. */
+static bool
+examine(void *arg, const char *shell, const char *script)
+{
+	struct check *c = arg;
+	const char *arrow = c->arrow == NULL && script != c->script
+				? shell_find_ampersand(script)
+				: NULL;
+	char *path =
+	    arrow != NULL ? search_program(shell, c->search, NULL) : NULL;
+	bool has_background = false;
+
+	if (path != NULL && is_system_shell(path) && splits(path))
+		c->arrow = arrow;
+	free(path);
+	return strstr(script, "&>") != NULL &&
+	       shell_each_token(script, note_background, &has_background) &&
+	       !has_background;
+}
+
 int
 ampersand_check(char *const *argv, const char *search, struct failure *f)
 {
+	struct check c = { .search = search };
 	const char *script = shell_script(argv);
-	const char *arrow =
-	    script != NULL ? shell_find_ampersand(script) : NULL;
-	char *path =
-	    arrow != NULL ? search_program(argv[0], search, NULL) : NULL;
-	bool is_split = path != NULL && is_system_shell(path) && splits(path);
 
-	free(path);
-	if (!is_split)
+	/* This knows all spellings of a shell's options, and links to it. */
+	if (script != NULL)
+		(void)examine(&c, argv[0], script);
+	c.script = script;
+	programs_each_shell(argv, examine, &c);
+	if (c.arrow == NULL)
 		return 0;
 	return failure_set(f, STATUS_NOEXEC,
 	    "cannot run the command: sh reads '&%s' as '&' and '%s', and would "
 	    "put the job into the background; write '%sFILE 2>&1'",
-	    arrow, arrow, arrow);
+	    c.arrow, c.arrow, c.arrow);
 }

@@ -2,8 +2,8 @@
 /*
  * To bash, "job &>log" redirects both outputs.  To dash it is "job &" and then
  * ">log": the shell ends at once with status 0, and the job runs on.  The check
- * sees only the script of a direct "sh -c".  It misses a script file, eval, and
- * a shell behind another program, as in "nice sh -c".
+ * sees the script of "sh -c", also behind the wrappers of base/text/programs.c
+ * and within such a script.  It misses a script file, and eval.
  */
 #ifndef AMPERSAND_H
 #define AMPERSAND_H

@@ -13,7 +13,9 @@
 
 struct scanner {
 	const char *at;
-	const char *found; /* the result so far */
+	const char *found;  /* the result so far */
+	shell_visit *visit; /* may be NULL */
+	void *arg;
 	int nesting;
 	bool failed;
 };
@@ -216,7 +218,8 @@ scan_token(struct scanner *s, struct commands *c)
 	} else if (take(s, ")")) {
 		c->subshells -= !c->in_pattern;
 		c->in_pattern = false;
-	} else if (!take(s, "&&") && !take(s, "\\\n")) {
+	} else if (!take(s, "&&") && !take(s, "||") && !take(s, ">&") &&
+		   !take(s, "<&") && !take(s, "\\\n")) {
 		if (strchr(WORD_ENDS, *s->at) != NULL)
 			s->at++;
 		else
@@ -231,8 +234,15 @@ scan_commands(struct scanner *s)
 	struct commands c = { .last_word.at = "", .word_before.at = "" };
 
 	while (!s->failed && *s->at != '\0' &&
-	       (*s->at != ')' || c.subshells > 0 || c.in_pattern))
+	       (*s->at != ')' || c.subshells > 0 || c.in_pattern)) {
+		const char *start = s->at;
+
 		scan_token(s, &c);
+		if (s->visit != NULL && s->nesting == 0)
+			s->visit(s->arg,
+			    (struct span){ start, (size_t)(s->at - start) },
+			    c.subshells);
+	}
 }
 
 const char *
@@ -242,6 +252,15 @@ shell_find_ampersand(const char *script)
 
 	scan_commands(&s);
 	return s.failed || *s.at != '\0' ? NULL : s.found;
+}
+
+bool
+shell_each_token(const char *script, shell_visit *visit, void *arg)
+{
+	struct scanner s = { .at = script, .visit = visit, .arg = arg };
+
+	scan_commands(&s);
+	return !s.failed && *s.at == '\0';
 }
 
 const char *

@@ -8,7 +8,9 @@
 #include <unistd.h>
 
 #include "base/message.h"
+#include "base/os/ampersand.h"
 #include "base/os/descriptors.h"
+#include "base/text/rejoin.h"
 #include "crontab/jobs/output.h"
 #include "crontab/parse/flock_line.h"
 
@@ -72,6 +74,19 @@ spec_of(struct start_run *run, const struct start *s)
 	return spec;
 }
 
+/* A plain line with "&>" runs as under cron, but gets the status of its job. */
+static void
+await_split_jobs(struct start_run *run)
+{
+	if (!run->spec.lock.advisory ||
+	    ampersand_check(run->argv, run->spec.caller.search, NULL) == 0 ||
+	    !rejoin_script(&run->script, run->argv[2]))
+		return;
+	memcpy(run->rejoined, run->argv, sizeof(run->rejoined));
+	run->rejoined[2] = run->script.data;
+	run->spec.program.argv = run->rejoined;
+}
+
 int
 start_prepare(struct start_run *run, const struct start *s)
 {
@@ -88,6 +103,7 @@ start_prepare(struct start_run *run, const struct start *s)
 		return -1;
 	}
 	run->spec = spec_of(run, s);
+	await_split_jobs(run);
 	return 0;
 }
 
@@ -95,4 +111,5 @@ void
 start_free(struct start_run *run)
 {
 	free(run->variables);
+	text_free(&run->script);
 }

@@ -3,6 +3,7 @@
 #ifndef CRONTAB_START_H
 #define CRONTAB_START_H
 
+#include "base/text/text.h"
 #include "crontab/jobs/copies.h"
 #include "crontab/parse/call.h"
 #include "crontab/parse/crontab.h"
@@ -31,6 +32,8 @@ struct start_run {
 	struct job_spec spec;
 	struct schedule schedule;
 	char *argv[4];
+	char *rejoined[4];  /* what runs in its place, if that differs ... */
+	struct text script; /* ... with this script */
 	char **variables;
 };
 

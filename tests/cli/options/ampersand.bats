@@ -30,6 +30,31 @@ assert_refused() {
 	done
 }
 
+@test "the check looks behind local wrappers and into the script, but not into a container" {
+	local expected call
+	printf '#!/bin/sh\n' | tee docker >ssh
+	chmod +x docker ssh
+	while read -r expected call; do
+		rm -f log
+		PATH=$PWD:$PATH eval "try $lock $call"
+		assert_equal "$status" "$expected" "$call"
+		[ "$expected" = 0 ] || assert_refused
+	done <<-'ROWS'
+		126 nice -n 19 sh -c 'true &>log'
+		126 env -i LANG=C /bin/sh -ec 'true &>log'
+		126 timeout --foreground -k 5 1h nice ionice -c3 dash -c 'true &>log'
+		126 -c "cd . && timeout 1h sh -c 'true &>log' >out"
+		126 nice bash -c "sh -c 'true &>log'"
+		0 nice bash -c 'true &>log'
+		0 nice sh -c 'true >log 2>&1' sh '&>'
+		0 nice docker exec app sh -c 'true &>log'
+		0 -c "timeout 9 ssh host sh -c 'true &>log'"
+		0 -c "echo sh -c 'true &>log' >out"
+		0 -c "nohup sh -c 'true &>log' >out & wait"
+		0 setsid -fw sh -c 'true &>log'
+	ROWS
+}
+
 @test "a refused job raises the alarm, also if its name is that of a program" {
 	lock=sync
 	try --schedule @monthly --grace 32d "$lock" sh -c 'true &>log'
@@ -86,11 +111,31 @@ assert_refused() {
 	assert_refused '>>'
 }
 
-@test "a plain line of --as-cron runs as it does under cron" {
-	printf '%s\n' "HOME=$PWD" '@yearly true &>log' >file
-	netflock --crontab file --as-cron --dry-run "$lock"
-	netflock --crontab file --as-cron "$lock"
-	try --crontab file --as-cron --rerun "$(netflock status --all --names "$lock/*")"
-	assert_status 0
-	[ -e log ]
+# Each row is a line and its status.  "job N" prints its name, and fails with N after a moment.
+@test "a plain line of --as-cron starts what cron starts, and gets the status that it would have with >FILE 2>&1" {
+	local expected line name count=0
+	printf '#!/bin/sh\nsleep .1; echo "job $1"; exit "$1"\n' >job
+	chmod +x job
+	while read -r expected line; do
+		printf '%s\n' "HOME=$PWD" "@yearly $line" >file
+		netflock --crontab file --as-cron "$lock$((count += 1))"
+		name=$(netflock status --all --names "$lock$count/*")
+		try --crontab file --as-cron --rerun "$name"
+		assert_equal "$(grep -v '^netflock' <<<"$output$stderr" | sort)" "$(sh -c "$line" 2>&1 | sort)" "output of $line"
+		assert_equal "$(netflock history --json "$name" | jq -r '.[0] | "\(.status) \(.command[:5])"')" "$expected ./job" "$line"
+	done <<-'ROWS'
+		3 ./job 3 &>/dev/null
+		0 ./job 0 &>>log # a remark
+		3 ./job 3 &>/dev/null && ./job 0 &>/dev/null
+		4 ./job 0 &>/dev/null && ./job 4
+		3 (cd . && ./job 3 &>/dev/null)
+		3 if true; then ./job 3 &>/dev/null; else true; fi
+		3 set -eu; ./job 3 &>/dev/null;
+		0 ./job 3 &>/dev/null || true
+		0 ./job 3 &>/dev/null; true
+		0 if ./job 3 &>/dev/null; then ./job 0; fi
+		0 ./job 3 &>/dev/null &
+		0 (./job 3 &>/dev/null) || ./job 4
+		0 trap 'echo end' EXIT; ./job 0 &>/dev/null
+	ROWS
 }

@@ -65,6 +65,11 @@ prepare(struct run *run, const struct job_spec *spec)
 		message_tell(
 		    MESSAGE_ALWAYS, spec->lock.name, &facts, "%s", f->text);
 	} else {
+		/* Not for cron's mail: a deployment is the usual cause. */
+		if (run->deferred)
+			message_say(MESSAGE_CHOICE, spec->lock.name,
+			    "%s; it is looked up again once the lock is "
+			    "acquired", f->text);
 		return true;
 	}
 	report_refused(&run->report, f);

@@ -73,6 +73,13 @@ unit_ends() { start_unit a "$1" && ends a "$2"; }
 	assert_ran 'backup --full' report
 }
 
+@test "leader: a standby that lacks the program fails at once" {
+	slow worker true
+	sh -c "$(setting leader.service ExecStartPre)"
+	rm "$STUBS/worker"
+	run -1 sh -c "$(setting leader.service ExecStartPre)"
+}
+
 @test "leader: a waiter tells systemd the holder, and takes over when the worker and its child have ended" {
 	local manager
 	lock=worker

@@ -49,6 +49,20 @@ runs_of() { netflock history --json "$1" | jq -c 'map(.status)'; }
 	netflock reset -q --retire yearly
 }
 
+@test "a waiter says with -v and on a terminal that its program is missing" {
+	local warning="cannot run './missing': No such file or directory; it is looked up again once the lock is acquired"
+	hold "$lock"
+	background "$NETFLOCK" -v "$lock" ./missing
+	wait_for_line "$ERR" "^netflock: $lock: $warning\$"
+	kill "$PID"
+	finish
+	run python3 -S "$TESTS/lib/tools/pty.py" "expect:$warning" 'send:\x03' -- env --default-signal "$NETFLOCK" "$lock" ./missing
+	assert_output_matches "$warning"
+	try -vn "$lock" true
+	refute_stderr_line '.*looked up.*'
+	release_holder
+}
+
 @test "without its program, a call gives up on a busy lock as usual, unless it would replace the holder" {
 	local options expected
 	hold "$lock"

@@ -40,6 +40,18 @@ makes_up_once() {
 	assert_free
 }
 
+@test "leader.service fails at once on a standby that lacks the program" {
+	unit=leader lock=worker
+	install_units leader.service
+	token=$(netflock acquire --ttl 10m worker)
+	mv /usr/local/bin/worker /usr/local/bin/worker.away
+	run systemctl start leader
+	systemctl stop leader
+	mv /usr/local/bin/worker.away /usr/local/bin/worker
+	netflock release worker "$token"
+	[ "$status" != 0 ]
+}
+
 @test "leader.service leads again after each of two restarts, and hands over when it is stopped" {
 	start_unit leader worker
 	for _ in 1 2; do

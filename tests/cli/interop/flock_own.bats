@@ -179,6 +179,38 @@ signal.pause()' >pid 3>&- 4>&-
 	assert_status 0
 }
 
+@test "a daemon that the command starts late can take an fcntl lock, even with the descriptor under another number" {
+	mkfifo go
+	background "$OURS/flock" f bash -c ': >up; read -r _ <go; exec 20<&3 3<&-; setsid -f sleep 600'
+	wait_for_file up
+	wait_for_survey
+	echo >go
+	finish
+	python3 -c 'import fcntl; fcntl.lockf(open("f", "w"), fcntl.LOCK_EX | fcntl.LOCK_NB)'
+	try -n "$FILE" true
+	assert_status 75
+	kill "$(named sleep)"
+}
+
+@test "the end of the command reads no descriptor of a younger program" {
+	local call tracer
+	needs_ptrace
+	mkfifo go
+	background "$OURS/flock" f sh -c ': >up; read -r _ <go'
+	call=$PID
+	wait_for_file up
+	wait_for_survey
+	background sleep 600
+	strace -qq -o trace -p "$(the_keeper)" -e trace=%file 3>&- 4>&- &
+	tracer=$!
+	wait_until is_traced "$(the_keeper)"
+	echo >go
+	wait "$call" "$tracer"
+	grep -q 'fdinfo' trace
+	run -1 grep "\"$PID/fd" trace
+	kill "$PID"
+}
+
 # flock runs as nobody with the right to change its user, so /proc hides the daemon's descriptors from the keeper.
 @test "a daemon that /proc hides keeps the lock on the server" {
 	needs_root

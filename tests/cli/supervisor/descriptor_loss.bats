@@ -325,3 +325,30 @@ start_agent() {
 	close_shell
 }
 none_of_ours() { [ -z "$(ours)" ]; }
+
+@test "an unlock in a trap that our own TERM has run saves no step" {
+	local step
+	for step in 'sh -c "$STEP"' '(sh -c "$STEP" &); sleep 1000' 'sh -c "$STEP" 9>&-'; do
+		rm -f "$FILE.pid"
+		STEP='trap "" TERM; echo $$ >"$FILE.pid"; exec sleep 1000' background bash -c \
+			'exec 9>>"$FILE"; "$NETFLOCK" --stop-timeout 700ms 9; trap "\"$NETFLOCK\" --unlock 9" EXIT; '"$step; true"
+		wait_until test -s "$FILE.pid"
+		start_waiter "$(<"$FILE.pid")"
+		netflock reset -q "$lock"
+		assert_waiter_saw
+		wait_until no_process_left
+	done
+}
+
+@test "a script that unlocks after that TERM goes on, with what it starts then" {
+	lock_shell --stop-timeout 10m
+	in_shell 'trap ": >$FILE.term" TERM'
+	netflock reset -q "$lock"
+	wait_for_file "$FILE.term"
+	in_shell 'netflock --unlock 9'
+	spawn 'sleep 1000'
+	netflock -w "$PATIENCE" "$lock" true
+	wait_until no_keeper
+	kill "$CHILD"
+	close_shell
+}

@@ -161,10 +161,12 @@ static void
 defer(struct deferral *d)
 {
 	static struct tree none;
+	static struct lineage untagged;
 
 	*d = (struct deferral){ .marker = choose(open_file(O_RDWR), 1),
 		.facts = { .marker = &d->marker,
 		    .known = &none,
+		    .lineage = &untagged,
 		    .until = DEADLINE_NEVER,
 		    .state = MARKER_HELD,
 		    .waiter = &d->waiter,

@@ -63,6 +63,7 @@ static const struct {
 	[MESSAGE_STOPPED] = { "other", &warning, MESSAGE_QUIET },
 	[MESSAGE_LEFT_OVER] = { "other", &warning, MESSAGE_QUIET },
 	[MESSAGE_KEPT] = { "other", &warning, MESSAGE_QUIET },
+	[MESSAGE_KEPT_FAILURE] = { "other", &warning, MESSAGE_QUIET },
 };
 
 static const char *program = "netflock";
@@ -380,14 +381,15 @@ static void
 put(enum message_event event, char *line, size_t len, bool diverted)
 {
 	bool always = event == MESSAGE_STOPPED || event == MESSAGE_LEFT_OVER ||
-	    event == MESSAGE_KEPT;
+	    event == MESSAGE_KEPT || event == MESSAGE_KEPT_FAILURE;
+	bool quiet = always && level == MESSAGE_QUIET &&
+	    event != MESSAGE_KEPT_FAILURE;
 	bool logged;
 
 	line[len] = '\0';
 	logged = (to_syslog || always) &&
 	    syslog_send(SYSLOG_SOCKET, events[event].grade->severity, line);
-	if (diverted || event == MESSAGE_STOPPED ||
-	    (always && level == MESSAGE_QUIET) ||
+	if (diverted || event == MESSAGE_STOPPED || quiet ||
 	    (logged && to_syslog && !isatty(STDERR_FILENO)))
 		return;
 	message_erase_live();

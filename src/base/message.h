@@ -67,6 +67,7 @@ enum message_event {
 	MESSAGE_STOPPED,   /* always, and only to the system log */
 	MESSAGE_LEFT_OVER, /* always to the system log, and also a warning */
 	MESSAGE_KEPT,	   /* the same; a script's own stderr gets it too */
+	MESSAGE_KEPT_FAILURE, /* the same, even with -q: nobody else tells */
 	MESSAGE_EVENTS
 };
 
@@ -74,8 +75,11 @@ enum message_event {
 #define MESSAGE_NOT_RUN "; the command was not run"
 /* After "'netflock reset NAME' stops them". */
 #define MESSAGE_OR_NOW ", and with --now frees it at once"
-/* For a process that keeps the lock of a job that has ended. */
-#define MESSAGE_CURE "start a service with 'setsid -f'"
+/*
+ * For a process that keeps the lock of a job that has ended.  A service that
+ * inherits the job's output would keep the job's tee or logger alive.
+ */
+#define MESSAGE_CURE "start a service with 'setsid -f SERVICE >LOG 2>&1'"
 #define MESSAGE_HOLDS_DATA \
 	"its key holds data, not a lock (choose another name)"
 

@@ -2,6 +2,7 @@
 #include "run/background.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -138,6 +139,20 @@ may_leave(const struct page *page, const struct plan *plan)
 	    (plan->stage == PLAN_DONE && page->sent == 0 && !proc_in_container());
 }
 
+/* Returns the keeper's plan, once that waits no more for an early result. */
+static struct plan
+await_result(const struct page *page)
+{
+	struct plan plan = page_plan(page);
+
+	while (plan.result == PLAN_RESULT_SENT && plan.stage < PLAN_RELEASING &&
+	    deadline_now() < plan.final_at + PLAN_PATIENCE) {
+		poll(NULL, 0, 1);
+		plan = page_plan(page);
+	}
+	return plan;
+}
+
 int
 background_finish(struct job *job)
 {
@@ -149,15 +164,15 @@ background_finish(struct job *job)
 	ping_keepers(&(struct ping){ .name = want->name,
 	    .first = page->ping_index,
 	    .until = deadline_now() + want->terms.io, .interrupt_fd = -1 });
-	plan = page_plan(page);
-	if (plan.lock != PLAN_HELD || !may_leave(page, &plan)) {
+	plan = await_result(page);
+	if (plan_has_lost(&plan) || !may_leave(page, &plan)) {
 		waitpid(page->front, &wstatus, 0);
 		plan = page_plan(page);
 	} else {
 		/* The caller's stderr must have them before we exit. */
 		printer_await(page, deadline_now() + want->terms.io);
 	}
-	if (plan.lock == PLAN_HELD)
+	if (!plan_has_lost(&plan))
 		return 0;
 	if (WIFSIGNALED(wstatus))	/* the front may not have printed it */
 		message_error(want->name, "%s", page->failure.text);

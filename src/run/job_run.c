@@ -36,6 +36,9 @@ job_share(struct job *job)
 	    lock->lease_end != DEADLINE_NEVER || lock->want.endless;
 	job->policy.advisory = lock->want.advisory;
 	job->policy.once = lock_needs_success(lock);
+	job->policy.records = job->policy.locked && !lock->want.handback &&
+			      (lock->backend->can & LOCK_HAS_MEMORY) != 0;
+	job->policy.movable = lock_may_move(lock);
 	job->page = page_new(&job->policy, lock->lease_end);
 	return job->page != NULL ? 0 : -1;
 }

@@ -56,6 +56,8 @@ FORMS = {
                "trap \"netflock release $LOCK $token\" EXIT; . ./job'",
     "descriptor": "sh -c '. ./before; exec 9>\"$LOCK\"; netflock 9 || exit; . ./job'",
     "link": 'flock "$LOCK" sh ./job',
+    # Only for LOSSES.  If another program signals the script, its unlock frees the lock, as under flock(1).
+    "unlock": "bash -c '. ./before; exec 9>\"$LOCK\"; netflock 9 || exit; trap \"flock -u 9\" EXIT; . ./job'",
 }
 # The step that the script is running when it is stopped.  The link's descriptor is 3.
 WORKLOADS = {
@@ -212,7 +214,8 @@ class Cell(Contest):
 
     def __init__(self, name, directory):
         super().__init__(self.server, directory.parent, directory)
-        self.form, self.stop, self.workload = name.split("/")
+        form, self.stop, self.workload = name.split("/")
+        self.line, self.form = FORMS[form], "descriptor" if form == "unlock" else form
         self.job = self.terminal = None
 
     def processes(self):
@@ -269,13 +272,13 @@ class Cell(Contest):
         os.mkfifo(self.directory / "go")
 
     def in_failing_script(self, step):
-        """The subshell has no descriptor, which would keep the lock by itself."""
+        """Under a descriptor, the subshell keeps the lock because it has inherited that."""
         os.mkfifo(self.directory / "fail")
-        return f"({step}) 3>&- 9>&- & read -r _ <fail; exit 3"
+        return f"({step}) & read -r _ <fail; exit 3"
 
     def start_job(self):
         self.write_scripts()
-        line = PLAIN_USER * (self.workload == "unkillable") + FORMS[self.form]
+        line = PLAIN_USER * (self.workload == "unkillable") + self.line
         line = "refuse ENOSYS pidfd_info process_events -- " * self.options.old_kernel + line
         common = {"cwd": self.directory, "env": self.settings()}
         if self.stop in TERMINAL_STOPS:
@@ -401,14 +404,17 @@ def workplace(prefix):
 
 def sample_cells():
     """As in a Latin square, each form meets each stop and each workload."""
-    forms = random.Random(os.environ.get("TEST_SEED")).sample(list(FORMS), len(FORMS))
-    return [(forms[(i + j) % len(forms)], stop, workload)
-            for i, stop in enumerate(STOPS) for j, workload in enumerate(WORKLOADS)]
+    general = [form for form in FORMS if form != "unlock"]
+    forms = random.Random(os.environ.get("TEST_SEED")).sample(general, len(general))
+    square = [(forms[(i + j) % len(forms)], stop, workload)
+              for i, stop in enumerate(STOPS) for j, workload in enumerate(WORKLOADS)]
+    return square + list(itertools.product(FORMS.keys() - general, ["reset"], WORKLOADS))
 
 
 def choose_cells(options):
     cells, patterns = sample_cells() if options.sample else itertools.product(FORMS, STOPS, WORKLOADS), options.cells
-    names = ["/".join(cell) for cell in cells if cell[1:] != IMPOSSIBLE]
+    names = ["/".join(cell) for cell in cells
+             if cell[1:] != IMPOSSIBLE and (cell[0] != "unlock" or cell[1] in LOSSES)]
     return [name for name in names if any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns or ["*"])]
 
 

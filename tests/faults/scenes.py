@@ -179,7 +179,7 @@ class Run:
         return State(status == 75, running)
 
     def settle(self, expected, busy=None):
-        """Return the state, once the EXPECTED programs have run for a while, with a lock that is BUSY if that is given."""
+        """Return the state once the EXPECTED programs have run for a while, with the lock BUSY if that is given."""
         until = time.monotonic() + 10 * pace.factor()
         while time.monotonic() < until:
             if programs() == expected and busy in (None, (state := self.state()).busy):

@@ -70,7 +70,7 @@ take_names(struct snapshot_names *names, struct span *left)
 enum {
 	NOTE_SURVIVORS = 'w',
 	NOTE_CURE = 'c',
-	NOTE_FAILED = 'f',
+	NOTE_ENDED = 'f',
 	NOTE_REPLACES = 'x',
 	NOTE_ADVISORY = 'v',
 	NOTE_DUE = 'd',
@@ -112,9 +112,9 @@ take_notes(struct record *r, struct span *left)
 		} else if (kind == NOTE_CURE) {
 			r->are_work = record_number(&note) == 1;
 			r->cure = note;
-		} else if (kind == NOTE_FAILED) {
-			r->failed_status = record_number(&note);
-			r->failed_after_ms = record_number(&note);
+		} else if (kind == NOTE_ENDED) {
+			r->early_status = record_number(&note);
+			r->early_ran_ms = record_number(&note);
 		} else if (kind == NOTE_REPLACES) {
 			r->replaces = true;
 		} else if (kind == NOTE_ADVISORY) {
@@ -166,7 +166,7 @@ record_parse_tail(struct record *r, struct span left)
 	r->by = r->why = r->survivors = r->cure = (struct span){ "", 0 };
 	r->replaces = r->advisory = r->reset = false;
 	r->status = r->ran_ms = r->waited_ms = r->due = -1;
-	r->failed_status = r->failed_after_ms = -1;
+	r->early_status = r->early_ran_ms = -1;
 	r->tolerated_status = r->attempts = 0;
 	r->summary_ms = INT64_MAX;
 	r->id = record_until(&left, ' ');
@@ -237,11 +237,17 @@ record_state(const struct record *r, int64_t now_ms)
 }
 
 bool
-record_is_kept_after_failure(const struct record *r, int64_t now_ms)
+record_outlives_run(const struct record *r, int64_t now_ms)
 {
 	bool has_lease = !record_is_released(r) && r->ends > now_ms;
 
-	return has_lease && r->failed_status > 0 && r->failed_after_ms >= 0;
+	return has_lease && r->early_status >= 0 && r->early_ran_ms >= 0;
+}
+
+bool
+record_is_kept_after_failure(const struct record *r, int64_t now_ms)
+{
+	return record_outlives_run(r, now_ms) && r->early_status > 0;
 }
 
 char *
@@ -278,9 +284,9 @@ put_notes(struct text *t, const struct lock *lock)
 		text_format(t, "w%s%c", s->names, '\0');
 	if (s->are_work || s->cure[0] != '\0')
 		text_format(t, "c%d %s%c", s->are_work, s->cure, '\0');
-	if (lock->failed_run.status != 0)
-		text_format(t, "f%d %" PRId64 "%c", lock->failed_run.status,
-		    lock->failed_run.ran_ms, '\0');
+	if (lock->early_result != NULL)
+		text_format(t, "f%d %" PRId64 "%c", lock->early_result->status,
+		    lock->early_result->ran_ms, '\0');
 	if (want->sets_history || want->sets_summary) {
 		text_format(t, want->sets_history ? "j%d " : "j ",
 		    want->keep_history);

@@ -44,7 +44,7 @@ struct record {
 	struct span by, why; /* who did it, and for what reason; or "" */
 	struct span survivors, cure; /* see struct lock_survivors */
 	bool are_work;			      /* ditto */
-	int64_t failed_status, failed_after_ms; /* see lock_failed_run; or -1 */
+	int64_t early_status, early_ran_ms; /* see lock.early_result; or -1 */
 	int64_t status, ran_ms, waited_ms; /* -1: it did not say how it ended */
 	int64_t tolerated_status; /* the command's, if "status" is 0; or 0 */
 	bool has_output;
@@ -83,7 +83,9 @@ bool record_has_begun(const struct record *r);
 bool record_is_released(const struct record *r);
 /* What became of it by the instant NOW_MS; not for those that are held back. */
 enum snapshot_state record_state(const struct record *r, int64_t now_ms);
-/* Whether its run has reported a failure, and still has the lease. */
+/* Whether its run has reported its result, and still has the lease. */
+bool record_outlives_run(const struct record *r, int64_t now_ms);
+/* The same, if that result is a failure. */
 bool record_is_kept_after_failure(const struct record *r, int64_t now_ms);
 
 /* A tail alone, as those who wait have it. */

@@ -94,20 +94,19 @@ add_attempt(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 }
 
 /*
- * The call of R has failed, and detached processes keep its lock.  Only the
- * release counts and archives the run, and that may never come if a process is
- * a service.  So the renewals report the status, and R is added as if it had
- * been released when it failed.
+ * The call of R has failed, and other processes keep its lock.  The server has
+ * not recorded the run if the holder is of the last release, or while the slot
+ * moves.  So R is added as if it had been released when it failed.
  */
 static void
 add_kept_failure(struct snapshot_summary *s, struct record r, int64_t now_ms)
 {
 	/* A fence is the time of its grant, in microseconds. */
-	int64_t failed_at = r.fence / 1000 + r.failed_after_ms;
+	int64_t failed_at = r.fence / 1000 + r.early_ran_ms;
 
 	r.state = RECORD_ENDED;
-	r.status = r.failed_status;
-	r.ran_ms = r.failed_after_ms;
+	r.status = r.early_status;
+	r.ran_ms = r.early_ran_ms;
 	r.ends = failed_at < now_ms ? failed_at : now_ms;
 	add_attempt(s, &r, now_ms);
 	(void)add_run(s, &r, now_ms);

@@ -88,7 +88,9 @@ decide(const struct ending_facts *facts)
 		return ENDING_UNCERTAIN;
 	if (ending_status(facts->wstatus) == STATUS_TIMEOUT)
 		return ENDING_INNER_TIMEOUT;
-	return facts->wstatus != 0 ? ENDING_FAILED : ENDING_NORMAL;
+	/* design.md: a failed job */
+	return facts->wstatus != 0 && !facts->descriptor ? ENDING_FAILED
+							 : ENDING_NORMAL;
 }
 
 /* design.md: a deleted file */

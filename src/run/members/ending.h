@@ -33,6 +33,7 @@ struct ending_facts {
 	bool waiter_died;  /* flock has, without reporting a status */
 	bool abandoned;	   /* the job has only ended because its file is gone */
 	bool unwatched;	   /* the job can get signals that netflock does not */
+	bool descriptor;   /* a process keeps the lock by keeping that open */
 	bool advisory;	   /* the job's processes need no lock */
 	bool wait_all, kill_all;
 };

@@ -178,6 +178,7 @@ read_facts(const struct judge_job *job, struct tree *t, struct tree_process *p,
 		.own_session = has_own_session(job, p),
 		.nohup = ignores_hangup(job, p, traits),
 		.undisturbed = is_undisturbed(job, p),
+		.descriptor = job->is_holder != NULL,
 		.regrouped = is_regrouped(job, p, guardian, traits),
 		.ending = job->ending };
 	bool may_get_key = job->finds_key_targets && traits->group == p->pid;

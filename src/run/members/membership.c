@@ -24,7 +24,8 @@ membership_decide(const struct membership_facts *f)
 	if (f->nested) /* it stands for steps, which must not follow it out */
 		return MEMBERSHIP_DETACHED;
 	/* design.md: an inner timeout */
-	if (f->ending == ENDING_INNER_TIMEOUT && (detached || f->regrouped))
+	if (f->ending == ENDING_INNER_TIMEOUT &&
+	    (detached || f->regrouped || f->descriptor))
 		return f->regrouped ? MEMBERSHIP_DETACHED : MEMBERSHIP_LEFT;
 	if (detached)
 		return f->orphan && f->undisturbed ? MEMBERSHIP_LEFT

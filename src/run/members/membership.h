@@ -35,6 +35,7 @@ struct membership_facts {
 	bool own_session, nohup;
 	bool dismissed;	  /* "&" has started it without the lock's descriptor */
 	bool undisturbed; /* it became an orphan before any interruption */
+	bool descriptor;  /* the job's lock is that of a descriptor */
 	bool regrouped;	  /* as in struct tree_process */
 	enum ending ending; /* of the job */
 };

@@ -151,6 +151,7 @@ last_signal_end_facts(const struct loop *l, int wstatus, uint64_t to_group)
 	return (struct ending_facts){ .wstatus = wstatus,
 		.running = wstatus == OBSERVER_RUNNING,
 		.abandoned = w->abandoned,
+		.descriptor = w->holders != NULL,
 		.waiter_died = workload_report(w) == WORKLOAD_REPORT_LOST,
 		.received = atomic_load(&l->job.page->received),
 		.forwarded = atomic_load(&l->job.page->forwarded),

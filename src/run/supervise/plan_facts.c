@@ -7,6 +7,9 @@
 
 #include "base/error/status.h"
 
+/* Longer than a failover with the servers' defaults. */
+#define FAILOVER_TIME (60000 * DEADLINE_MS)
+
 bool
 plan_is_gone(enum plan_lock lock)
 {
@@ -62,10 +65,30 @@ plan_lingers(const struct plan *p)
 	return p->stage == PLAN_LINGERING || p->returns_early;
 }
 
+/* What an interruption leaves is more likely to be work, and has no limit. */
 bool
-plan_may_have_work(const struct plan *p)
+plan_limits_lingering(const struct plan *p)
 {
-	return ending_is_own(p->main_ending) && p->cause == PLAN_NO_CAUSE;
+	return p->policy->max_runtime > 0 && ending_is_own(p->main_ending) &&
+	       p->cause == PLAN_NO_CAUSE;
+}
+
+bool
+plan_has_lost(const struct plan *p)
+{
+	return p->lock != PLAN_HELD && p->result != PLAN_RESULT_FINAL;
+}
+
+int64_t
+plan_persist_until(const struct plan *p, int64_t lease_end)
+{
+	int64_t until = p->ended + FAILOVER_TIME;
+
+	if (p->policy->reports_late && p->shutdown_at == DEADLINE_NEVER)
+		return until;
+	if (plan_verdict(p).once || p->policy->movable)
+		return deadline_min(until, lease_end);
+	return 0;
 }
 
 /* The front follows take_over(), and the keeper the loss of its lease. */
@@ -79,11 +102,9 @@ plan_last_ending(const struct plan *p, bool front)
 	if (front)
 		return plan_lingers(p) && !p->front ? ENDING_NORMAL
 						    : ENDING_STOP_ALL;
-	if (plan_is_handed_back(p))
+	if (plan_is_handed_back(p) || p->stage == PLAN_LINGERING ||
+	    ending_is_own(p->ending))
 		return ENDING_NORMAL;
-	if (p->stage == PLAN_LINGERING || ending_is_own(p->ending))
-		return plan_may_have_work(p) && !warn_only ? ENDING_INTERRUPTED
-							   : ENDING_NORMAL;
 	return fate_spares_daemons(p->ending) ? p->ending : ENDING_STOP_ALL;
 }
 
@@ -129,27 +150,25 @@ judge_run(const struct plan *p, struct plan_verdict *v)
 	if (p->cause == PLAN_TIMEOUT)
 		v->status = STATUS_TIMEOUT;
 	v->run_status =
-	    p->lock != PLAN_HELD && v->status >= 0 ? STATUS_LOST : v->status;
-	if (p->lock != PLAN_HELD && !terminated) {
+	    plan_has_lost(p) && v->status >= 0 ? STATUS_LOST : v->status;
+	if (plan_has_lost(p) && !terminated) {
 		v->outcome = PLAN_LOST_LOCK;
 		v->status = STATUS_LOST;
 	}
 	v->tolerated = is_tolerated(p, v);
 	v->once = p->policy->once && v->run_status == STATUS_OK;
-	v->failed_early =
-	    p->returns_early && p->lock == PLAN_HELD && v->run_status > 0;
 }
 
 struct plan_verdict
 plan_verdict(const struct plan *p)
 {
+	int64_t ended = p->result != PLAN_RESULT_OPEN ? p->sent_at : p->ended;
 	struct plan_verdict v = { .outcome = PLAN_NOT_STARTED,
 		.status = ending_status(p->wstatus),
 		.run_status = -1,
 		.started = p->started,
-		.ran_ms = p->started != 0
-			      ? (p->ended - p->started) / DEADLINE_MS
-			      : -1 };
+		.ran_ms =
+		    p->started != 0 ? (ended - p->started) / DEADLINE_MS : -1 };
 
 	if (plan_keeper_failed(p))
 		judge_keeper_failure(p, &v);

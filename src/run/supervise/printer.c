@@ -93,7 +93,8 @@ address(struct entry *e)
 
 	e->for_script =
 	    !plan.policy->foreground && !e->job->attended &&
-	    (event == MESSAGE_KEPT || printer_explains_stop(&plan, event));
+	    (event == MESSAGE_KEPT || event == MESSAGE_KEPT_FAILURE ||
+		printer_explains_stop(&plan, event));
 	if (e->for_script && w->kind->find_main != NULL)
 		w->kind->find_main(w);
 	e->script = w->observer;

@@ -22,7 +22,7 @@ void survivors_say_holders(struct loop *l, bool interrupted);
  * warn of stopped clients.
  */
 void survivors_say_stopped(struct loop *l);
-/* Have the renewal store which of them keep the lock, and a failed run. */
+/* Have the renewal store which of them keep the lock. */
 void survivors_publish(struct loop *l);
 
 #endif

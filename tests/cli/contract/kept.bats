@@ -44,15 +44,23 @@ linger() {
 }
 
 # bats test_tags=server,own-code
-@test "a lost lock stops the step of a failed job" {
+@test "a lost lock and --max-runtime free the lock of a failed job, and stop nothing" {
 	terms 1500
-	background "$NETFLOCK" run $AS $TERMS "$lock" -c 'sleep 600 & echo $!; exit 143'
-	finish
-	assert_status 143
-	assert_said_in "$ERR" kept-detached why='has failed' processes="$(<"$OUT") (sleep)"
-	vanish
-	wait_until no_keeper
-	process_gone "$(<"$OUT")"
+	for way in vanish --max-runtime; do
+		[ $way = vanish ] && limit=1h || limit=$(lasting 1000)ms
+		background "$NETFLOCK" run $AS $TERMS -q -T "$limit" "$lock" -c 'sleep 600 & echo $!; exit 143'
+		finish
+		assert_status 143
+		SURVIVOR=$(<"$OUT")
+		if [ $way = vanish ]; then
+			assert_said_in "$ERR" kept-failure processes="$SURVIVOR (sleep)"
+			vanish
+		fi
+		wait_until no_keeper
+		assert_available $TERMS
+		is_asleep "$SURVIVOR"
+		kill "$SURVIVOR"
+	done
 }
 
 # bats test_tags=pid,own-code

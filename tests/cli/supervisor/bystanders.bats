@@ -42,7 +42,7 @@ check_ways() {
 	started ${names[stopped]} ${names[keeps]} ${names[left]}
 	interrupt "$2" "$3"
 	for name in ${names[stopped]}; do wait_until process_gone "$(<"$name.pid")"; done
-	wait_for_line "$ERR" "keeping the lock for.* $(<step.pid) .*; next time, start a service with 'setsid -f'$"
+	wait_for_line "$ERR" "keeping the lock for.* $(<step.pid) .*; next time, start a service with 'setsid -f SERVICE >LOG 2>&1'$"
 	assert_kept_for ${names[keeps]}
 	assert_survivors ${names[left]}
 }
@@ -60,13 +60,13 @@ check_ways() {
 	start dash 'setsid server service >log 2>&1 & idle step; true'
 	started service step
 	interrupt TERM
-	wait_for_line "$ERR" "keeping the lock for.* $(<service.pid) \(server\).*; next time, start a service with 'setsid -f'"
+	wait_for_line "$ERR" "keeping the lock for.* $(<service.pid) \(server\).*; next time, start a service with 'setsid -f SERVICE >LOG 2>&1'"
 	wait_until is_kept_for service
 	run on_lock status
 	if has_descriptor; then
-		assert_output_line " *to avoid start a service with 'setsid -f', and close the descriptor for it, as with '$(descriptor_number)>&-'"
+		assert_output_line " *to avoid start a service with 'setsid -f SERVICE >LOG 2>&1', and close the descriptor for it, as with '$(descriptor_number)>&-'"
 	else
-		assert_output_line " *to avoid start a service with 'setsid -f'"
+		assert_output_line " *to avoid start a service with 'setsid -f SERVICE >LOG 2>&1'"
 	fi
 	assert_kept_for service
 	assert_survivors
@@ -106,17 +106,23 @@ fails() {
 	wait_until process_gone "$(<call)"
 }
 
-@test "after a failure, what has not detached keeps the lock" {
+is_like_flock() { [[ $FORM == @(descriptor|link*) ]]; }
+
+@test "after a failure, what has not detached keeps the lock, unless that belongs to a descriptor" {
 	fails dash 1
-	[[ $FORM != @(command|file|link-o) ]] ||
-		grep -q 'has failed; keeping the lock for ' "$ERR" || fail "$CASE: no warning"
+	if is_like_flock; then
+		assert_survivors a b c d e
+		return
+	fi
+	[ "$FORM" = script ] || grep -q 'has failed; keeping the lock for ' "$ERR" || fail "$CASE: no warning"
 	assert_kept_for a b
 	assert_survivors c d e
 }
 
 # bats test_tags=long
 @test "a step that detaches after the failure frees the lock" {
-	start dash '(exec 3>&- 9>&-; read -r _ <go; setsid -f idle service) & echo $! >step.pid; exit 3'
+	! is_like_flock || FORM=script
+	start dash '(read -r _ <go; setsid -f idle service) & echo $! >step.pid; exit 3'
 	running step
 	wait_until is_kept_for step
 	echo >go
@@ -157,8 +163,13 @@ fails() {
 	start dash "$job; exit"
 	started a step
 	kill -ALRM "$(named timeout)"
-	assert_kept_for a step
-	assert_survivors
+	if is_like_flock; then
+		assert_kept_for step
+		assert_survivors a
+	else
+		assert_kept_for a step
+		assert_survivors
+	fi
 	start dash "$job || true"
 	started a step
 	kill -ALRM "$(named timeout)"

@@ -7,7 +7,8 @@ load ../../lib/bats/common
 load ../../lib/bats/process
 load ../../lib/bats/bystanders
 
-# The link's descriptor is 3.  Unlike "idle", "keep" does not close it.
+# The link's descriptor is 3.  Unlike "idle", "keep" does not close it.  "handler" detaches only when it has replaced the
+# signals that "&" ignores.  A survey between setsid(1) and that point would rightly dismiss it.
 start_ways() { # SHELL
 	printf '#!/bin/sh\necho $$ >"$1.pid"; exec cat never\n' >keep
 	chmod +x keep
@@ -15,7 +16,7 @@ start_ways() { # SHELL
 		nohup keep hangup >log 2>&1 3>&- 9>&- &
 		keep attached 3>&- 9>&- &
 		setsid keep holder &
-		setsid server handler 3>&- 9>&- &
+		server handler detach 3>&- 9>&- &
 		setsid keep foreground 3>&- 9>&-; true'
 	started session hangup attached holder handler foreground
 }
@@ -125,11 +126,14 @@ outlive() {
 }
 
 # bats test_tags=long
-@test "deleting the file frees the lock beside a service, but not beside the step of a failed job" {
+@test "deleting the file frees the lock of a failed job, as under flock(1), but not beside the step of a killed one" {
 	FORM=descriptor
 	outlive 'exit 1'
+	rm file
+	assert_survivors service step
+	outlive 'kill $$'
 	run on_lock status
-	assert_output_line " *to avoid start a service with 'setsid -f', and close the descriptor for it, as with '9>&-'"
+	assert_output_line " *to avoid start a service with 'setsid -f SERVICE >LOG 2>&1', and close the descriptor for it, as with '9>&-'"
 	rm file
 	wait_until eval 'on_lock status | grep -q "kept for $(<step.pid) (server)$"'
 	assert_kept_for step

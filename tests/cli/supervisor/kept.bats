@@ -24,7 +24,7 @@ end_survivor() {
 	wait_until no_keeper
 }
 
-@test "status names the process and the remedies, and the run is recorded with its output when it has ended" {
+@test "status names the process and the remedies, and the run is recorded with its output" {
 	for mode in -x -s; do
 		leave_detached "$NETFLOCK" $mode --keep-output 1k "$lock"
 		wait_until is_named

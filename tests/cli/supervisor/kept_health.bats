@@ -26,7 +26,7 @@ end_survivor() {
 assert_no_failure() {
 	wait_until is_named
 	wait_for_survey
-	assert_equal "$(job '.health, .last_result, .kept_for')" "$1 null null"
+	assert_equal "$(job '.health, .last_result, .kept_for')" "$* null"
 }
 
 @test "an interrupted job fails the check while its lock is kept, and is recorded once" {
@@ -78,10 +78,22 @@ assert_no_failure() {
 	old is_named
 	old netflock reset -q -w "$PATIENCE" "$lock"
 	wait_until no_keeper
-	old assert_job 'failure 76 0 1 0'
-	assert_job 'failure 76 0 1 0'
+	old assert_job 'failure 143 0 1 0'
+	assert_job 'failure 143 0 1 0'
 	try status --check "$lock"
-	assert_output_matches "^$lock: failed with status 76"
+	assert_output_matches "^$lock: failed with status 143"
+}
+
+@test "a lock that the last release keeps after a failure fails the check" {
+	use_release
+	for mode in -x -s; do
+		lock+=$mode
+		leave_detached "$OLD" $mode --schedule @yearly "$lock"
+		wait_until has_failed
+		run -1 netflock status --check "$lock"
+		end_survivor
+		assert_job 'failure 143 0 1 0'
+	done
 }
 
 @test "--wait-all raises no alarm, nor does a daemon that has the descriptor" {
@@ -89,14 +101,14 @@ assert_no_failure() {
 	background "$NETFLOCK" --wait-all --schedule @yearly "$lock" -c "$job"
 	wait_for_line "$OUT" .
 	SURVIVOR=$(<"$OUT")
-	assert_no_failure ok
+	assert_no_failure ok null
 	end_survivor
 	finish
 	lock=$(realpath .)/file
 	background ./flock file -c "$job"
 	finish
 	SURVIVOR=$(<"$OUT")
-	assert_no_failure null
+	assert_no_failure null success
 	end_survivor
 }
 

@@ -191,12 +191,14 @@ keeper_alone() {
 
 @test "a script's keeper without a front: it kills the job before it exits" { keeper_alone script; }
 
-@test "the keeper of a failed command's steps: it kills them before it exits" {
-	start command "$STEPS"'; : >up; exit 3' -q
+@test "the keeper of a failed command's service: it kills nothing" {
+	start command 'sleep 61 & echo $! >service; : >up; exit 3'
 	wait_until process_gone "$JOB"
-	queue_rival
 	short_of_memory lock-keeper
-	assert_ended 3
+	netflock "$lock" true
+	wait_until no_keeper
+	is_asleep "$(<service)"
+	kill "$(<service)"
 }
 
 @test "a script's keeper without a front, with --on-lost warn: it kills nothing" {

@@ -12,10 +12,11 @@ setup() {
 	mkfifo go never
 	# "idle NAME" stands for a step or a service, and closes the lock's descriptor.
 	printf '#!/bin/sh\nexec 3>&- 9>&-; echo $$ >"$1.pid"; exec cat never\n' >idle
-	# "server NAME" keeps it, and handles the signals that "&" and nohup ignore.
+	# "server NAME [detach]" keeps it, and handles the signals that "&" and nohup ignore.
 	cat >server <<-'EOF'
 		#!/usr/bin/perl
 		$SIG{$_} = sub {} for qw(HUP INT QUIT);
+		require POSIX and POSIX::setsid() if $ARGV[1];
 		open my $file, ">", "$ARGV[0].pid"; print $file "$$\n"; close $file;
 		sleep 600;
 	EOF

@@ -6,7 +6,7 @@
 #include "redis/session/session.h"
 
 struct session {
-	bool unsettled, may_move;
+	bool unsettled;
 };
 
 void
@@ -18,12 +18,6 @@ bool
 session_is_unsettled(const struct session *s)
 {
 	return s->unsettled;
-}
-
-bool
-session_may_move(const struct session *s)
-{
-	return s->may_move;
 }
 
 unsigned

@@ -22,6 +22,7 @@ if ARGV[9] then run.output = ARGV[9] end
 if run.tail.damaged or not run.fence:find('^%d+$') then return redis.error_reply('NETFLOCK bad request') end
 local locks, foreign = store.read_all()
 if foreign then return foreign end
+if run.tail.ended then run = require('lease/early_result').rest_of(locks[1], run) end
 
 local held = holds_all(locks, run.tail.id, run.fence)
 local is_periodic = run.once_per or run.schedule

@@ -1,5 +1,6 @@
 -- SPDX-License-Identifier: MIT
--- renew TAIL FENCE SLOT [KILLED LEASE PART SCHEDULE]: extend a lease, or restore a lost one.
+-- renew TAIL FENCE SLOT [KILLED LEASE PART SCHEDULE NOTE ONCE WANTED OUTPUT]: extend a lease, or restore a
+-- lost one.  The last four are the result of a run that has ended (lease/early_result.lua).
 
 local clock = require('storage/clock')
 local holds_all = require('lease/holds_all')
@@ -22,7 +23,8 @@ if length > tail.ttl then
 end
 
 local renewal = {
-  tail = tail, fence = fence, ends = clock.now + length, slot = tonumber(ARGV[3] or ''), schedule = ARGV[7],
+  tail = tail, fence = fence, ends = clock.now + length, slot = tonumber(ARGV[3] or ''),
+  schedule = ARGV[7] ~= '' and ARGV[7],
   stopping = ARGV[4] == '1',  -- the work runs on although it was told to stop
 }
 
@@ -39,9 +41,13 @@ end
 if is_part then return require('lease/renew_split').one(renewal) end
 local locks, foreign = store.read_all()
 if foreign then return foreign end
-if not holds_all(locks, tail.id, fence) then
+if tail.ended or not holds_all(locks, tail.id, fence) then
   if require('storage/resharding').refusal() then return require('lease/renew_split').all(renewal) end
-  return with_subscription(require('renew_slow')(locks, renewal))
+  if not (tail.ended and ARGV[8]) then return with_subscription(require('renew_slow')(locks, renewal)) end
+  return with_subscription(require('lease/early_result').renew(locks, renewal, {
+    tail = tail, fence = fence, state = require('storage/record').ENDED, note = ARGV[8], schedule = renewal.schedule,
+    once_per = (ARGV[9] or '') ~= '' and {period = ARGV[9], waited = ARGV[10]}, output = ARGV[11],
+  }))
 end
 local left = math.huge
 for _, lock in ipairs(locks) do

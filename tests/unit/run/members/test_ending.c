@@ -31,6 +31,17 @@ TEST(an_undisturbed_job_has_failed_unless_its_status_is_0)
 	assert_decides(FAILED, .wstatus = EXITED(1), .received = USR1);
 }
 
+TEST(under_a_descriptor_a_failure_is_a_normal_end_as_for_flock)
+{
+	for (int status = 1; status < 128; status++)
+		if (status != 124)
+			assert_decides(NORMAL, .wstatus = EXITED(status),
+			    .descriptor = true, .unwatched = true);
+	assert_decides(INNER_TIMEOUT, .wstatus = TIMED_OUT, .descriptor = true);
+	assert_decides(INTERRUPTED, .wstatus = SIGTERM, .descriptor = true);
+	assert_decides(UNCERTAIN, .wstatus = UNKNOWN, .descriptor = true);
+}
+
 TEST(a_death_by_any_signal_stops_the_work)
 {
 	for (int number = 1; number <= 64; number++)

@@ -79,6 +79,8 @@ TEST(after_a_timeout_only_a_detached_process_outside_its_group_leaves)
 	IS(DETACHED, TIMED_OUT, .regrouped = true);
 	IS(DETACHED, TIMED_OUT, .regrouped = true, .own_session = true);
 	IS(ATTACHED, TIMED_OUT);
+	IS(LEFT, TIMED_OUT, .descriptor = true);
+	IS(DETACHED, TIMED_OUT, .descriptor = true, .regrouped = true);
 	IS(LEFT, TIMED_OUT, .own_session = true, WAS(DETACHED));
 	IS(LEFT, TIMED_OUT, .regrouped = true, WAS(LEFT));
 }

@@ -43,7 +43,6 @@ static struct fixture {
 	/* What the renewal was given: */
 	char named[LIMIT_SURVIVORS];
 	bool prompt;
-	struct lock_failed_run failed;
 } t;
 
 bool
@@ -64,12 +63,6 @@ renewal_name_survivors(
 {
 	snprintf(t.named, sizeof(t.named), "%s", s->names);
 	t.prompt = prompt;
-}
-
-void
-renewal_report_failure(struct renewal *, struct lock_failed_run run)
-{
-	t.failed = run;
 }
 
 static bool
@@ -669,7 +662,7 @@ say_two(struct loop *l)
 #define KEEPING                                            \
 	" was interrupted; keeping the lock for " TWO_TEXT \
 	", which may still be at work; to free it, "
-#define CURE "; next time, start a service with 'setsid -f'"
+#define CURE "; next time, start a service with 'setsid -f SERVICE >LOG 2>&1'"
 #define END_THEM "end them, or 'RESET NOW' leaves them running" CURE
 #define STUCK (PLAN_SAY_SURVIVORS | PLAN_SAY_STUCK)
 #define IN_KERNEL                                                            \
@@ -819,26 +812,7 @@ TEST(the_server_learns_which_processes_keep_the_lock)
 		survivors_publish(&t.loop);
 		check_text(rows[i].row.name, t.named, rows[i].row.expected);
 		CHECK(rows[i].row.name, t.prompt, rows[i].prompt);
-		CHECK(rows[i].row.name, t.failed.ran_ms, 0);
 	}
-}
-
-TEST(the_server_learns_of_a_failure_before_the_release)
-{
-	static const struct row failed = { .plan = { .stage = PLAN_LINGERING,
-					       .ran = true,
-					       .returns_early = true,
-					       .wstatus = EXITED(3),
-					       .started = MS(100),
-					       .ended = MS(350) } };
-
-	survivors_publish(prepare(&failed));
-	assert_int_equal(t.failed.status, 3);
-	assert_int_equal(t.failed.ran_ms, 250);
-	prepare(&failed);
-	t.backend.can = LOCK_HAS_OWNERS;
-	survivors_publish(&t.loop);
-	assert_int_equal(t.failed.status, 0);
 }
 
 TEST(a_list_for_the_server_is_cut_between_processes)

@@ -108,6 +108,12 @@ TEST(so_is_one_with_a_time_limit)
 	    .once = true });
 }
 
+TEST(so_is_one_whose_result_is_recorded_before_the_release)
+{
+	simulate_command((struct plan_policy){
+	    .records = true, .movable = true, .max_runtime = BEYOND_LEASE });
+}
+
 TEST(so_is_one_whose_children_are_awaited)
 {
 	simulate_command((struct plan_policy){ .wait_all = true });

@@ -318,6 +318,7 @@ static const struct row detached[] = {
 	    .actions = { .todo = PLAN_SAY_KEPT, .request = PLAN_COLLECT } },
 	{ .name = "from then on its status and its end are settled",
 	    .before = { .stage = PLAN_LINGERING,
+		.collected = true,
 		.returns_early = true,
 		.wstatus = EXITED(STATUS_OS),
 		.ended = MS(500) },
@@ -325,6 +326,68 @@ static const struct row detached[] = {
 	    .after = { .kept = true,
 		.wstatus = EXITED(STATUS_OS),
 		.ended = MS(500) } },
+};
+
+#define FAILED                                                              \
+	.stage = PLAN_LINGERING, .ran = true, .main_ending = ENDING_FAILED, \
+	.wstatus = EXITED(3)
+#define SENT .result = PLAN_RESULT_SENT, .sent_at = MS(500)
+#define LINK SCRIPT, .records = true
+
+static const struct row results[] = {
+	{ .name = "a result gets as much time as a release",
+	    .policy.records = true,
+	    .before = { FAILED },
+	    .event.kind = PLAN_ON_COLLECTED,
+	    .after = { .collected = true,
+		.result = PLAN_RESULT_SENT,
+		.final_at = MS(5000) },
+	    .actions.wake_at = MS(5000) },
+	{ .name = "where a failover is possible, it gets the whole lease",
+	    .policy = { .records = true, .movable = true },
+	    .before = { FAILED },
+	    .event.kind = PLAN_ON_COLLECTED,
+	    .after = { .collected = true,
+		.result = PLAN_RESULT_SENT,
+		.final_at = MS(26000) },
+	    .actions.wake_at = MS(20000) },
+	{ .name = "a signal ends that patience",
+	    .before = { FAILED, SENT, .collected = true,
+		.final_at = MS(26000) },
+	    .event.kind = PLAN_ON_SIGNAL,
+	    .after.final_at = MS(4500),
+	    .actions.todo = PLAN_SIGNAL_MAIN },
+	{ .name =
+		"the call says so before it returns without the server's reply",
+	    .before = { FAILED, SENT, .collected = true, .final_at = MS(1000) },
+	    .after.result = PLAN_RESULT_FINAL,
+	    .actions = { .todo = PLAN_SAY_UNRECORDED, .wake_at = MS(1000) } },
+	{ .name = "flock's ping beside an open descriptor sends its result",
+	    .policy = { LINK },
+	    .before = { .stage = PLAN_RUNNING, .wstatus = EXITED(3) },
+	    .event.kind = PLAN_ON_PING,
+	    .now = MS(101),
+	    .after.result = PLAN_RESULT_SENT,
+	    .actions.renew = PLAN_RENEW_HOLD },
+	{ .name = "a ping sends nothing while the command runs",
+	    .policy = { LINK },
+	    .before = { .stage = PLAN_RUNNING, .wstatus = -1 },
+	    .event.kind = PLAN_ON_PING },
+	{ .name = "nor does the end of the command, as flock may be closing",
+	    .policy = { LINK },
+	    .before.stage = PLAN_RUNNING,
+	    .event = { .kind = PLAN_ON_REAPED, .wstatus = EXITED(3) } },
+	{ .name = "flock's result does not wait for a stop",
+	    .policy = { LINK },
+	    .before = { .stage = PLAN_STOPPING,
+		.cause = PLAN_INTERRUPTED,
+		.wstatus = SIGTERM },
+	    .after.result = PLAN_RESULT_SENT },
+	{ .name = "a command's does, because its call waits too",
+	    .policy.records = true,
+	    .before = { .stage = PLAN_STOPPING,
+		.cause = PLAN_INTERRUPTED,
+		.wstatus = SIGTERM } },
 };
 
 static const struct row stops[] = {
@@ -867,7 +930,10 @@ check_plan(const struct row *row, const struct plan *got)
 	FOLLOWS(named_awaited);
 	FOLLOWS(named_survivors);
 	FOLLOWS(kept);
+	FOLLOWS(collected);
 	FOLLOWS(returns_early);
+	FOLLOWS(result);
+	SAME_IF_SET(final_at);
 	FOLLOWS(shut_down);
 	SAME_IF_SET(started);
 	SAME_IF_SET(ended);
@@ -928,6 +994,7 @@ TEST(the_keeper_takes_each_step_when_it_is_due)
 	play(starts, COUNT(starts));
 	play(ends, COUNT(ends));
 	play(detached, COUNT(detached));
+	play(results, COUNT(results));
 	play(stops, COUNT(stops));
 	play(survivors, COUNT(survivors));
 	play(releases, COUNT(releases));
@@ -993,8 +1060,9 @@ TEST(a_signal_goes_to_all_only_while_wait_all_waits)
 			.wait_all = all == 1 };
 
 		for (enum plan_stage at = 0; at <= PLAN_KILLING; at++) {
-			struct plan plan = complete(
-			    (struct plan){ .stage = at, .returns_early = true },
+			struct plan plan = complete((struct plan){ .stage = at,
+							.collected = true,
+							.returns_early = true },
 			    &policy);
 
 			assert_int_equal(
@@ -1054,15 +1122,19 @@ static const struct {
 	    .verdict = { .outcome = PLAN_LOST_LOCK, STATUS(76) } },
 	{ .name = "a failure with a detached process",
 	    .plan = { RAN(EXITED(1)), .returns_early = true },
-	    .verdict = { STATUS(1), .failed_early = true } },
-	{ .name = "an unknown status is no early failure",
+	    .verdict = { STATUS(1) } },
+	{ .name = "a reset does not change a result that is final",
+	    .plan = { RAN(EXITED(3)), .lock = PLAN_RESET,
+		.result = PLAN_RESULT_FINAL, .sent_at = MS(1334) },
+	    .verdict = { STATUS(3) } },
+	{ .name = "an unknown status stays so",
 	    .plan = { RAN(-1), .returns_early = true },
 	    .verdict = { STATUS(-1) } },
 	{ .name = "a tolerant success", TOLERANT, .plan = { RAN(0) } },
 	{ .name = "1 is tolerated",
 	    .policy = { .tolerant = true, .once = true },
 	    .plan = { RAN(EXITED(1)), .returns_early = true },
-	    .verdict = { STATUS(1), .tolerated = true, .failed_early = true } },
+	    .verdict = { STATUS(1), .tolerated = true } },
 	{ .name = "126 is not",
 	    TOLERANT,
 	    .plan = { RAN(EXITED(126)) },
@@ -1131,7 +1203,6 @@ TEST(the_verdict_tells_what_has_happened)
 		CHECK(name, v.run_status, want->run_status);
 		CHECK(name, v.once, want->once);
 		CHECK(name, v.tolerated, want->tolerated);
-		CHECK(name, v.failed_early, want->failed_early);
 		CHECK(name, v.started, plan.started);
 		CHECK(name, v.ran_ms, plan.ran ? 1234 : -1);
 	}

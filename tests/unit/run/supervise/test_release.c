@@ -122,11 +122,11 @@ static enum plan_lock
 end(const struct job_end *e)
 {
 	static const struct loop_role role = { .say = say };
+	static struct plan_policy policy;
 	const struct terms terms = { .io = MS(2000) };
 
 	clock_now = NOW;
 	t = (struct fixture){ .ending = e,
-		.session.may_move = e->may_move,
 		.backend = { .can = e->forgets ? 0 : LOCK_HAS_MEMORY,
 		    .perform = perform_ending },
 		.lock = { .backend = &t.backend,
@@ -145,7 +145,9 @@ end(const struct job_end *e)
 		    .output = "tail",
 		    .output_len = 4,
 		    .why.status = STATUS_LOST } };
-	t.loop.plan.policy = &e->policy;
+	policy = e->policy;
+	policy.movable = e->may_move;
+	t.loop.plan.policy = &policy;
 	failure_set(&t.page.failure, STATUS_OS, "cannot fork");
 	expiry_init(&t.page.lease, &terms,
 	    NOW + (e->lease != 0 || e->lease_ends ? e->lease : MS(12000)));
@@ -387,7 +389,7 @@ TEST(the_output_is_collected_once_and_only_after_a_run)
 	l.job.relay++;
 	assert_false(release_collect(&l));
 	l.job.relay = FULL_DISK;
-	l.plan.returns_early = true;
+	l.plan.collected = true;
 	assert_false(release_collect(&l));
 	assert_true(l.output_len == 1 && l.output[0] == 'x');
 }

@@ -35,7 +35,7 @@ struct answer {
 	enum result result;
 	enum lock_loss loss;
 	int takes, left; /* 0: the server does not say what is left */
-	bool unsettled, restored, unsubscribed, recalled;
+	bool unsettled, restored, unsubscribed, recalled, unrecorded;
 	const char *warning;
 };
 
@@ -142,6 +142,7 @@ perform(
 	out->loss = t.reply.loss;
 	out->restored = t.reply.restored;
 	out->recalled = t.reply.recalled;
+	out->recorded = lock->early_result != NULL && !t.reply.unrecorded;
 	out->subscribed = !t.reply.unsubscribed;
 	out->warning = t.reply.warning;
 	out->server_left_ms = t.reply.left != 0 ? t.reply.left : -1;
@@ -205,6 +206,7 @@ check(const char *name, const char *requests, const char *expected)
 		[PLAN_ON_LOSS] = "loss",
 		[PLAN_ON_RETURNED] = "returned",
 		[PLAN_ON_KEEPING] = "keeping",
+		[PLAN_ON_RECORDED] = "recorded",
 	};
 	static const char *const locks[] = { [PLAN_HELD] = "held",
 		[PLAN_RESET_PENDING] = "pending",
@@ -550,20 +552,35 @@ TEST(news_for_the_server_cause_one_renewal_at_once)
 			    &(struct lock_survivors){ .names = "1 (sh)" },
 			    true);
 		else
-			renewal_report_failure(
-			    t.renewal, (struct lock_failed_run){
-					   .status = status, .ran_ms = 5 });
+			renewal_record(
+			    t.renewal, &(struct lock_run){ .status = status });
 		assert_true(is_cancelled(PLAN_RENEW_HOLD));
 		renewal_tend(t.renewal, PLAN_RENEW_HOLD);
 		if (status != 0)
-			renewal_report_failure(
-			    t.renewal, (struct lock_failed_run){ .status = 2 });
+			renewal_record(
+			    t.renewal, &(struct lock_run){ .status = 2 });
 		assert_false(is_cancelled(PLAN_RENEW_HOLD));
 		check("hurried",
 		    "listen 75, renew 125, listen 125, listen 175, renew 175",
-		    NULL);
-		assert_int_equal(t.lock.failed_run.status, status);
+		    status != 0 ? "note: recorded held ()" : NULL);
+		assert_true(
+		    status == 0 || t.lock.early_result->status == status);
 	}
+}
+
+TEST(a_result_is_sent_again_soon_until_the_server_has_it)
+{
+	static const struct row moving = { .renewals = { { .unrecorded = true },
+					       { .unrecorded = true },
+					       { .unrecorded = true } } };
+
+	prepare(&moving);
+	renewal_record(t.renewal, &(struct lock_run){ .status = 3 });
+	renewal_tend(t.renewal, PLAN_RENEW_HOLD);
+	run_thread();
+	check("moving",
+	    "renew 75, listen 75/75, renew 75, renew 150, renew 225",
+	    "note: recorded held ()");
 }
 
 static int64_t

@@ -25,19 +25,18 @@ end
 -- the request's --keep-history, if any, and yields to the job's own.
 local function archive(key, run, keep)
   local tail, released = run.tail, run.state == record.ENDED
-  local ran = released or run.state == record.HELD or run.state == record.RESET
+  local ran = released or (run.state == record.HELD or run.state == record.RESET) and not tail.is_recorded
   -- A run that 1.0.0 has stored has no such note, and is not in the summary.
   local is_counted = released and tail.status and tail.keep_summary ~= nil and not tail.uncounted
   if ran and not is_counted then require('history/count_late')(key, run) end
-  if released and not tail.damaged then
+  if released and not tail.damaged and not run.keeps_lease then
     -- Its release may be repeated (rules.md: a lost reply).
     redis.pcall('SET', key .. ':freed:' .. tail.id, '', 'PX', tail.ttl_text)
   end
   local stored = settings.read(key)
   keep = math.min(stored and stored.keep_history or keep or 1000, 1000)
-  -- The main key has the newest run, unless the lock is shared.
-  local is_sharer = run.lock
-  local most = is_sharer and math.min(keep, 999) or keep - 1
+  -- The main key has the newest run, unless the lock is shared or the lease goes on.
+  local most = (run.lock or run.keeps_lease) and math.min(keep, 999) or keep - 1
   if most < 1 then
     redis.pcall('DEL', key .. ':history')
   elseif ran or tail.reset_by then

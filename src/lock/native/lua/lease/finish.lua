@@ -1,6 +1,7 @@
 -- SPDX-License-Identifier: MIT
 -- Record the end of a run: in its locks, the summary, the schedule, the output and the last success.
--- Every release calls this.  RUN has the arguments of release.lua, and FOUND what the LOCKS say:
+-- Every release calls this, and so does early_result.lua.
+-- RUN has the arguments of release.lua, and FOUND what the LOCKS say:
 --
 --   holders       by the index of each lock that has the lease: its record
 --   forgotten     by the index of each lock that has lost the lease, and has had no later holder: true
@@ -10,6 +11,7 @@
 --   repeated      an earlier request has released it (rules.md: a lost reply)
 --   reset         a lock was reset
 --   failed_start  the command could not be started
+--   early         the lease goes on; its `counted_after` is as in summary.lua
 --   moving        only the locks and an existing summary can be written (rules.md: a moving slot)
 --   request       the client's request; needed only if `forgotten`, `superseded`, `lost` or `failed_start` is set
 
@@ -49,6 +51,9 @@ local function end_leases(locks, run, found, tail)
       if missed and holder then require('storage/store').write(require('lease/finish_slow').mark_uncounted(holder)) end
     elseif found.superseded[i] then
       require('lease/finish_slow').store_superseded(locks[i], run, found.request)
+    elseif found.early then
+      if counts then summary.count_run(KEYS[1], tail, run.ends, tail.status, found.early.counted_after) end
+      require('lease/finish_slow').store_early(locks[i], run)
     end
   end
 end

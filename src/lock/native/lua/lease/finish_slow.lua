@@ -42,6 +42,15 @@ function finish_slow.store_superseded(lock, run, request)
   require('history/history').archive(lock.key, ended, request.keep_history)
 end
 
+-- RUN has ended, but LOCK keeps its lease.
+function finish_slow.store_early(lock, run)
+  local ended = {key = lock.key, state = run.state, fence = run.fence, ends = run.ends, tail = run.tail,
+    keeps_lease = true}
+  local request = require('storage/requests').of(run.tail, lock.key)
+  if request.limit ~= 1 then return require('lease/sharers').archive(lock, ended, request) end
+  require('history/history').archive(lock.key, ended, request.keep_history)
+end
+
 -- RUN could not start its command (cmd/preflight.h).  Returns false if an earlier request has
 -- recorded that.
 function finish_slow.store_failed_start(run, request)

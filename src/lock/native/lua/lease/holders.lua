@@ -45,6 +45,8 @@ function holders.extend(own, renewal)
   if own.state == record.RESET then own.kept = record.STOPPING end
   if own.ends >= renewal.ends then return end
   own.ends = renewal.ends
+  -- A renewal in a moving slot must not turn the lease into a run again (early_result.lua).
+  if own.tail.is_recorded and not renewal.tail.is_recorded then return end
   if own.state ~= record.RESET then
     own.tail = renewal.tail
   elseif renewal.tail.survivors then

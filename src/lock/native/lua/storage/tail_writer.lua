@@ -5,7 +5,7 @@ local tails = require('storage/tails')
 
 local NOBODY = '- 0 1 0 - 0 1 '
 local LETTERS = {keep_summary = 'k', settings = 'j', requested_ttl = 't', reset_by = 'b', result = 'r',
-  uncounted = 'u', output = 'o'}
+  uncounted = 'u', output = 'o', due = 'd', ended = 'f'}
 local tail_writer = {STATUS_LOST = '76'}  -- the result of a run that has lost its lock
 
 -- A tail with FIELDS, from `id` to `keys`.  The rest is that of the tail BASE, or else of no client.

@@ -15,6 +15,8 @@
 -- Its notes add these fields, each of which can be absent:
 --
 --   survivors      the processes that keep the lock after the command has ended
+--   ended          the status and the length of a run that has ended, although its lease goes on
+--   is_recorded    the server has stored that run (lease/early_result.lua)
 --   settings       a change of the job's settings, for settings.lua
 --   advisory       the work of this sharer goes on without the lease; see advisory.lua
 --   due            the due time that the run is an attempt for
@@ -48,6 +50,7 @@ local function decode_notes(tail, at)
     elseif letter == 'v' then tail.advisory = tail.limit == 0
     elseif letter == 'j' then tail.settings = value
     elseif letter == 'w' then tail.survivors = value
+    elseif letter == 'f' then tail.ended, tail.is_recorded = value, tail.keep_history == false
     elseif letter == 't' then tail.requested_ttl = tonumber(value)
     elseif letter == 'b' then tail.reset_by = value
     elseif letter == 'l' then tail.late = true

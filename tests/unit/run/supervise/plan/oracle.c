@@ -69,12 +69,13 @@ keepers(const struct oracle *o, const struct world *w)
 	return PROCESSES_WORKER | (timed_out ? PROCESSES_DETACHED : 0);
 }
 
-/* Whether the worker of a failed job must be stopped for a lost lease. */
-static bool
-loses_worker(const struct oracle *o, const struct world *w)
+/* When a failed job's processes lose the lock because of --max-runtime. */
+static int64_t
+lingering_limit(const struct oracle *o, const struct world *w)
 {
-	return has_failed(o, w) && w->relies && o->gone && !o->freed &&
-	       !w->policy->warn_only;
+	return has_failed(o, w) && w->policy->max_runtime > 0
+		   ? w->began + w->policy->max_runtime
+		   : DEADLINE_NEVER;
 }
 
 /* The live processes that must not run without the lock. */
@@ -109,7 +110,8 @@ has_detached(const struct oracle *o, const struct world *w)
 static bool
 is_lingering(const struct oracle *o, const struct world *w)
 {
-	return has_detached(o, w) && w->policy->locked && !o->gone;
+	return has_detached(o, w) && w->policy->locked && !o->gone &&
+	       w->now < lingering_limit(o, w);
 }
 
 static bool
@@ -256,6 +258,9 @@ oracle_note_keeper_death(struct oracle *o, const struct world *w, int status)
 	o->takeover_status = status;
 	if (!w->policy->foreground)
 		return;
+	/* What lingers is not killed, so its lease is left to expire. */
+	if (w->sent_status != -1 && !w->returns_early)
+		o->maybe_lost = o->gone = o->outage = true;
 	o->takeover_certain = guarded(o, w) != 0;
 	expect_stop(o, ORACLE_KEEPER, DEADLINE_NEVER, w->now);
 }
@@ -274,12 +279,31 @@ is_abandoned(const struct oracle *o, const struct world *w)
 	       is_at_risk(o, w);
 }
 
+/* design.md: an early result */
+static bool
+awaits_server(const struct world *w)
+{
+	return w->policy->records && w->recorded_status == -1 &&
+	       (w->server.down || w->renewal_hangs);
+}
+
 void
 oracle_check_actions(struct oracle *o, const struct world *w,
     const struct plan_actions *a, enum plan_renewal renew)
 {
-	o->reports |=
-	    a->todo & (PLAN_RECORD_LOSS | LOSS_MESSAGES | DETACHED_MESSAGES);
+	o->reports |= a->todo & (PLAN_RECORD_LOSS | PLAN_SAY_UNRECORDED |
+				    LOSS_MESSAGES | DETACHED_MESSAGES);
+	if ((a->todo & PLAN_RETURN_EARLY) && w->policy->records)
+		oracle_require(o,
+		    w->recorded_status != -1 ||
+			(o->reports & PLAN_SAY_UNRECORDED),
+		    "a call returns only after its result is recorded");
+	/* The keeper may hang before it has sent that TERM. */
+	if ((a->todo & PLAN_TERMINATE) && w->now > o->term_at)
+		o->term_delay = w->now - o->term_at;
+	if (a->todo & PLAN_SAY_UNRECORDED)
+		oracle_require(o, awaits_server(w) || o->waited || o->delayed,
+		    "it gives that up only in an outage");
 	if (renew == PLAN_RENEW_HOLD && a->renew == PLAN_RENEW_OFF)
 		oracle_require(o, !needs_lock(o, w) || o->gone,
 		    "the renewal is not cancelled under a job");
@@ -295,9 +319,7 @@ check_end_of_lingering(
 {
 	/* For a slow keeper, the lease can run out before it reads of a reset.
 	 */
-	bool may_be_lost = loses_worker(o, w) || (o->was_slow && o->gone);
-
-	if (may_be_lost && (set & PROCESSES_DETACHED) == 0) {
+	if (o->was_slow && o->gone && (set & PROCESSES_DETACHED) == 0) {
 		o->detached = ORACLE_STOPPED;
 		o->term_at = w->now;
 		o->kill_at = deadline_min(
@@ -388,8 +410,6 @@ oracle_check_signal(
 		    w->job.got_term == 0 || ends_lingering ||
 			o->takeover_status != 0,
 		    "a keeper sends TERM once");
-		if (w->now > o->term_at)
-			o->term_delay = w->now - o->term_at;
 	} else {
 		/* Its predecessor may have begun to stop a detached process. */
 		bool resumes = o->overdue && o->detached == ORACLE_STOPPED;
@@ -451,7 +471,7 @@ own_status(const struct oracle *o, const struct world *w)
 	int wstatus = w->job.wstatus;
 
 	if (wstatus == 0 && w->output_lost &&
-	    (o->release_sent || w->returns_early))
+	    (o->release_sent || w->returns_early || w->sent_status != -1))
 		return STATUS_OS;
 	if (wstatus == -1)
 		return -1;
@@ -482,6 +502,13 @@ may_blame_keeper(const struct oracle *o, const struct world *w)
 static bool
 is_right_status(const struct oracle *o, const struct world *w, int status)
 {
+	if (w->recorded_status != -1 && status == w->recorded_status)
+		return true;
+	if (w->recorded_status != -1 && o->takeover_status == 0 && !o->overdue)
+		return false;
+	/* The server may get the result only after the call has returned it. */
+	if ((o->reports & PLAN_SAY_UNRECORDED) && status == own_status(o, w))
+		return true;
 	if (o->takeover_status != 0 && status == o->takeover_status &&
 	    (w->policy->foreground || is_at_risk(o, w)))
 		return true;
@@ -499,6 +526,13 @@ is_right_status(const struct oracle *o, const struct world *w, int status)
 	    status == own_status(o, w))
 		return true;
 	return status == job_status(o, w);
+}
+
+void
+oracle_check_result(struct oracle *o, const struct world *w, int status)
+{
+	oracle_require(o, w->policy->records && status == job_status(o, w),
+	    "an early result tells how the job has ended");
 }
 
 void
@@ -680,7 +714,10 @@ check_lingering(struct oracle *o, const struct world *w, int64_t until)
 		return;
 	oracle_require(o, until <= lingering_ends_at(o, w),
 	    "a detached process is stopped when that is due");
-	oracle_require(o, !w->policy->foreground || !w->front_alive,
+	oracle_require(o, until <= lingering_limit(o, w),
+	    "the keeper wakes up for --max-runtime of a failed job");
+	oracle_require(o,
+	    !w->policy->foreground || !w->front_alive || awaits_server(w),
 	    "the call does not wait for a detached process");
 	oracle_require(o, (o->reports & PLAN_SAY_KEPT) != 0,
 	    "a process that keeps the lock is named");
@@ -715,6 +752,7 @@ oracle_check_sleep(struct oracle *o, const struct world *w, int64_t until)
 		check_deadlines_of_hang(o, w, until);
 	o->hung = w->renewal_hangs || (o->hung && o->keeper_hangs) ||
 		  w->keeper == WORLD_KEEPER_FROZEN;
+	o->waited |= w->sent_status != -1 && awaits_server(w);
 	o->outage |= !reachable && until >= w->lease.end;
 	oracle_require(o, w->keeper != WORLD_KEEPER_STOPPED,
 	    "a stopped keeper is continued or killed");
@@ -737,7 +775,7 @@ oracle_check_end(struct oracle *o, const struct world *w)
 {
 	/* The front cannot name the process. */
 	unsigned report = o->takeover_status != 0 || o->overdue
-			      ? PLAN_RECORD_LOSS
+			      ? PLAN_RECORD_LOSS | PLAN_SAY_ABANDONED
 			      : PLAN_SAY_ABANDONED;
 	/* No keeper could be started for it before the lease ran out. */
 	bool expires =
@@ -750,15 +788,12 @@ oracle_check_end(struct oracle *o, const struct world *w)
 		return;
 	oracle_require(o, (guarded(o, w) & ~w->job.got_kill) == 0,
 	    "no job is left without a supervisor");
-	if (loses_worker(o, w) && o->takeover_status == 0 && !o->overdue &&
-	    !w->returned)
-		oracle_require(o,
-		    (w->job.alive & ~w->job.got_kill & PROCESSES_WORKER) == 0,
-		    "a lost lease stops the worker of a failed job");
 	if (has_detached(o, w) && w->policy->locked)
-		oracle_require(o, o->gone && (o->reports & report),
-		    "a detached process is left only after a loss, which is "
-		    "logged");
+		oracle_require(o,
+		    (o->gone || w->now >= lingering_limit(o, w)) &&
+			(o->reports & report),
+		    "a detached process is left only after a loss or at the "
+		    "time limit, which is logged");
 	if (o->outage || !server_excludes(&w->server) || !w->policy->locked)
 		return;
 	oracle_require(

@@ -56,9 +56,10 @@ struct oracle {
 	bool overdue;	/* the front has killed a keeper for being late */
 	bool cut_short; /* ... and a job that nothing else had ended */
 	bool outage;	/* time has passed while no renewal could succeed */
-	bool hung;	/* the renewal, throughout the last sleep */
-	bool reset;	/* netflock knows of one that excludes others */
-	bool freed;	/* ... or of one that does not */
+	bool waited; /* ... or while the call waited for its result's record */
+	bool hung;   /* the renewal, throughout the last sleep */
+	bool reset;  /* netflock knows of one that excludes others */
+	bool freed;  /* ... or of one that does not */
 	bool release_sent;
 };
 
@@ -92,6 +93,8 @@ void oracle_check_forwarding(
     struct oracle *o, const struct world *w, unsigned set);
 /* The front kills the keeper. */
 void oracle_check_keeper_kill(struct oracle *o, const struct world *w);
+/* The renewals begin to carry STATUS. */
+void oracle_check_result(struct oracle *o, const struct world *w, int status);
 /* The release has the server record V. */
 void oracle_check_release(
     struct oracle *o, const struct world *w, struct plan_verdict v);

@@ -66,6 +66,11 @@ renewer_run(struct renewer *r, struct world *w, enum plan_renewal mode)
 			.running = mode != PLAN_RENEW_OFF };
 	if (!r->running || w->renewal_hangs)
 		return (struct renewer_news){ .kind = PLAN_ON_TIME };
+	if (w->sent_status != w->recorded_status && w->now < w->lease.term_at &&
+	    world_renew(w, r->stopping) == SERVER_HELD) {
+		w->recorded_status = w->sent_status;
+		return (struct renewer_news){ .kind = PLAN_ON_RECORDED };
+	}
 	return mode == PLAN_RENEW_OUTLAST ? renew_for_survivors(r, w)
 					  : renew_for_job(r, w);
 }

@@ -358,6 +358,12 @@ static void
 end_turn(
     struct simulation *s, struct simulation_loop *l, enum plan_renewal mode)
 {
+	if (can_act(s, l) && l->plan.result != PLAN_RESULT_OPEN &&
+	    s->world.sent_status == -1) {
+		s->world.sent_status = plan_verdict(&l->plan).run_status;
+		oracle_check_result(
+		    &s->oracle, &s->world, s->world.sent_status);
+	}
 	if (can_act(s, l))
 		feed_news(s, l, renewer_run(&l->renewer, &s->world, mode));
 	feed_kind(s, l, PLAN_ON_TIME);
@@ -454,6 +460,8 @@ simulation_keeper_turn(struct simulation *s)
 	feed_pending(s, l, PLAN_ON_CANCELLED);
 	if (l->plan.stage < PLAN_KILLING) {
 		feed(s, l, reap_job(s, l));
+		if (!w->policy->foreground)
+			feed_kind(s, l, PLAN_ON_PING);
 		feed_pending(s, l, PLAN_ON_SIGNAL);
 		if (can_act(s, l) && take_pending(s, PLAN_ON_SHUTDOWN)) {
 			oracle_note_shutdown(&s->oracle, w);

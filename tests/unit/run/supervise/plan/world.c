@@ -9,6 +9,8 @@ world_new(
 		.traits = traits,
 		.now = WORLD_BEGIN,
 		.job.wstatus = -1,
+		.sent_status = -1,
+		.recorded_status = -1,
 		.front_alive = true };
 
 	world_renew(&w, false);

@@ -34,6 +34,9 @@ struct world {
 	enum world_keeper keeper;
 	int keeper_stops;
 	int start_status; /* of a start that has failed; or 0 */
+	/* Of the run, as the renewals carry it and as the server has it; or -1.
+	 */
+	int sent_status, recorded_status;
 	bool front_alive;
 	bool returns_early; /* the call of a command may return */
 	bool in_exec;	    /* the keeper waits for the command's exec */

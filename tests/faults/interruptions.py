@@ -57,7 +57,8 @@ FORMS = {
     "descriptor": "sh -c '. ./before; exec 9>\"$LOCK\"; netflock 9 || exit; . ./job'",
     "link": 'flock "$LOCK" sh ./job',
     # Only for LOSSES.  If another program signals the script, its unlock frees the lock, as under flock(1).
-    "unlock": "bash -c '. ./before; exec 9>\"$LOCK\"; netflock 9 || exit; trap \"flock -u 9\" EXIT; . ./job'",
+    "unlock": "bash -c '. ./before; exec 9>\"$LOCK\"; netflock 9 || exit; "
+              "trap \"sleep 0.1; flock -u 9\" EXIT; . ./job'",
 }
 # The step that the script is running when it is stopped.  The link's descriptor is 3.
 WORKLOADS = {
@@ -317,7 +318,11 @@ class Cell(Contest):
         return self.form in ("command", "-c")
 
     def end_workers(self):
-        workers = [pid for pid, words in self.processes().items() if words.split()[0].endswith("worker")]
+        """They are stopped first: a new child without the descriptor would outlive the lock, as under flock(1)."""
+        workers = set()
+        while new := {pid for pid, words in self.processes().items() if words.split()[0].endswith("worker")} - workers:
+            send(signal.SIGSTOP, *new)
+            workers |= new
         send(signal.SIGKILL, *workers)
         return not workers
 
@@ -356,6 +361,8 @@ class Cell(Contest):
         alive, expected = set(filter(self.is_alive, self.bystanders())), self.bystanders()
         if self.stop in LOSSES:
             expected -= set(OLDER if self.form in BY_PID else SERVICES if self.is_command() else ())
+            if self.line == FORMS.get("unlock"):  # bash resets the signals of "&" in a subshell, so it is not dismissed
+                expected.remove("filter")
         elif self.stop == "kill-group":
             expected -= IN_PROCESS_GROUP
         if alive != expected:

@@ -340,6 +340,23 @@ none_of_ours() { [ -z "$(ours)" ]; }
 	done
 }
 
+@test "nor one that a step starts as an orphan when the script has unlocked and ended" {
+	local script
+	mkfifo "$FILE.go"
+	export STEP='trap "" TERM; : >"$FILE.up"; read -r _ <"$FILE.go"; sleep 1000 & echo $! >"$FILE.pid"'
+	background bash -c 'exec 9>>"$FILE"; "$NETFLOCK" --stop-timeout 10m 9; trap "\"$NETFLOCK\" --unlock 9" EXIT; sh -c "$STEP"; true'
+	script=$PID
+	wait_for_file "$FILE.up"
+	netflock reset -q "$lock"
+	finish "$script"
+	echo >"$FILE.go"
+	wait_until test -s "$FILE.pid"
+	try -w "$(lasting 500)ms" "$lock" true
+	assert_status 75
+	kill -KILL "$(<"$FILE.pid")"
+	netflock "$lock" true
+}
+
 @test "a script that unlocks after that TERM goes on, with what it starts then" {
 	lock_shell --stop-timeout 10m
 	in_shell 'trap ": >$FILE.term" TERM'

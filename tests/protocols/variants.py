@@ -22,6 +22,18 @@ RESHARDING = 'resharding.py'
 # Name, what to replace by what, and the test that catches it: part of a sentence of directed.py, or RESHARDING.
 # The text is that of build/lua/, which has no comment lines.
 VARIANTS = [
+    ('each renewal records an early result',
+     'if not was_stored then', 'if true then',
+     'an early result is recorded once'),
+    ('only the lease shows that an early result is stored',
+     "type(redis.pcall('GET', proof_key(id))) == 'string'", 'false',
+     'does not repeat an early result'),
+    ('a renewal makes a recorded lease a run again',
+     'own.tail.is_recorded and not renewal.tail.is_recorded', 'false',
+     'leaves an early result as it is'),
+    ('a lease that is not extended stays a run',
+     'if not own.tail.is_recorded then', 'if false then',
+     'leaves an early result as it is'),
     ('a due time is claimed twice',
      'call.due > last.due',
      'call.due >= last.due',

@@ -50,3 +50,13 @@ cells() {
 @test "a release in an EXIT trap does not overlap the next job" {
 	cells release term-group/cleanup term-all/session reset/ignore fail/nohup
 }
+
+@test "nor does an unlock in the EXIT trap of a script that netflock stops" {
+	cells unlock reset/ignore lost-lease/forks
+}
+
+@test "ordinary scripts end as their rows say" {
+	NETFLOCK_TIME_FACTOR=6 python3 "$TREE/tests/faults/scenes.py" --jobs 2 '*/failure/ticker' '*/failure/tee; setsid*' \
+		'link*/*/steps that are not awaited' >said 2>&1 3>&-
+	assert_said '^ok 24 '
+}

@@ -79,6 +79,27 @@ leaves_daemon() {
 
 @test "descriptor: a script that ends normally frees the lock, and its daemon lives" { leaves_daemon "$BY_DESCRIPTOR"; }
 
+# fails_beside_helper SHELL ACQUIRE: the helper lacks the descriptor.
+fails_beside_helper() {
+	start_script "$1" "$2" 'sleep 300 9>&- & echo $! >helper; step; exit 1'
+	finish_work
+	ends 1
+}
+
+@test "descriptor: a script that fails frees the lock beside its helper, as under flock" {
+	fails_beside_helper dash "$BY_DESCRIPTOR"
+	next_is alone
+	is_alive "$(<helper)"
+	kill "$(<helper)"
+}
+
+@test "--pid: a script that fails keeps the lock for its helper" {
+	fails_beside_helper dash "$BY_PID"
+	wait_until is_kept_for "$(<helper)"
+	kill "$(<helper)"
+	next_is alone
+}
+
 @test "a plain user's script killed in a command substitution leaves no step under the next holder" {
 	user=nobody
 	killed_in "$SUBSTITUTION" "$BY_PID" bash:TERM dash:KILL zsh:TERM

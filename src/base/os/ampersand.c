@@ -45,8 +45,7 @@ splits(const char *shell)
 
 struct check {
 	const char *search;
-	const char *script; /* it has been examined; or NULL */
-	const char *arrow;  /* of the first "&>" that is split; or NULL */
+	const char *arrow; /* of the first "&>" that is split; or NULL */
 };
 
 /* A shell_visit. */
@@ -61,9 +60,8 @@ static bool
 examine(void *arg, const char *shell, const char *script)
 {
 	struct check *c = arg;
-	const char *arrow = c->arrow == NULL && script != c->script
-				? shell_find_ampersand(script)
-				: NULL;
+	const char *arrow =
+	    c->arrow == NULL ? shell_find_ampersand(script) : NULL;
 	char *path =
 	    arrow != NULL ? search_program(shell, c->search, NULL) : NULL;
 	bool has_background = false;
@@ -82,10 +80,9 @@ ampersand_check(char *const *argv, const char *search, struct failure *f)
 	struct check c = { .search = search };
 	const char *script = shell_script(argv);
 
-	/* This knows all spellings of a shell's options, and links to it. */
+	/* The program may be a link to sh under another name. */
 	if (script != NULL)
 		(void)examine(&c, argv[0], script);
-	c.script = script;
 	programs_each_shell(argv, examine, &c);
 	if (c.arrow == NULL)
 		return 0;

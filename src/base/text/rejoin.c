@@ -21,39 +21,98 @@
 	" netflock_%1$d=\"${netflock_%1$d-} %2$s$!\"; " \
 	"trap 'netflock_wait $netflock_%1$d' EXIT; "
 
+enum use {
+	JOB_COUNTS,  /* its status is the script's, by what has followed so far
+		      */
+	JOB_HANDLED, /* "||" has followed, and its branch may still exit */
+	JOB_EXITS,   /* its failure would have ended the script */
+	JOB_IGNORED,
+	JOB_UNAWAITED
+};
+
 struct job {
 	const char *end; /* behind its "&" */
 	int subshells;	 /* around it */
-	enum { JOB_COUNTS, JOB_IGNORED, JOB_UNAWAITED } use;
+	enum use use;
 };
 
 struct jobs {
 	struct job *all;
 	size_t count;
-	size_t list;	/* the first job since the last separator */
-	size_t branch;	/* the first job outside the earlier branches */
-	bool separated; /* the next word begins a command */
-	bool has_trap;
+	size_t list;   /* the first job since the last separator */
+	size_t branch; /* the first job that is not in an earlier branch */
+	struct span previous; /* token */
+	int braces;
+	bool errexit, has_trap;
 };
 
-/* Another command decides the status. */
 static void
-ignore_statuses(struct jobs *j)
+change(struct jobs *j, enum use from, enum use to)
 {
 	for (size_t i = j->branch; i < j->count; i++)
-		if (j->all[i].use == JOB_COUNTS)
-			j->all[i].use = JOB_IGNORED;
+		if (j->all[i].use == from)
+			j->all[i].use = to;
 }
 
-static void
-begin_command(struct jobs *j, struct span word)
+static bool
+is_separator(struct span token)
 {
-	if (span_is_listed("else elif", word))
+	return span_is_listed("; ;; & \n", token);
+}
+
+static bool
+begins_command(const struct jobs *j)
+{
+	return is_separator(j->previous) ||
+	       span_is_listed("&& || | ( { then else do", j->previous);
+}
+
+/* WORD follows a separator, and may take the place of the last command. */
+static void
+read_successor(struct jobs *j, struct span word)
+{
+	bool was_condition = span_is_listed("then do", word);
+
+	if (span_is_listed("else elif", word) || span_is(j->previous, ";;"))
 		j->branch = j->count;
-	else if (span_is_listed("fi esac", word))
+	if (span_is_listed("fi esac", word))
 		j->branch = 0;
-	else if (!span_is_listed("done }", word))
-		ignore_statuses(j);
+	else if (!span_is_listed("done } exit", word))
+		change(j, JOB_COUNTS,
+		    j->errexit && !was_condition ? JOB_EXITS : JOB_IGNORED);
+	if (j->braces == 0)
+		change(j, JOB_HANDLED, JOB_IGNORED);
+}
+
+/* Note the builtins that decide whether a status matters. */
+static void
+read_builtin(struct jobs *j, struct span word)
+{
+	const char *next =
+	    word.at + word.len + strspn(word.at + word.len, " \t");
+
+	j->has_trap |= span_is(word, "trap");
+	j->braces += span_is(word, "{") - span_is(word, "}");
+	if (span_is(word, "set") && strchr("-+", *next) != NULL &&
+	    memchr(next, 'e', strcspn(next, " \t;&|")) != NULL)
+		j->errexit = *next == '-';
+	if (span_is(word, "exit") && !span_is(j->previous, "&&")) {
+		change(j, JOB_COUNTS, *next == '0' ? JOB_IGNORED : JOB_EXITS);
+		change(j, JOB_HANDLED, *next == '0' ? JOB_IGNORED : JOB_EXITS);
+	}
+}
+
+/* A wait in a subshell would delay the commands behind it, or change them. */
+static void
+note_unawaited(struct jobs *j, struct span token, int subshells)
+{
+	bool is_further = span_is_listed("&& || |", token) ||
+			  (is_separator(j->previous) && !is_separator(token));
+
+	for (size_t i = 0; i < j->count; i++)
+		if ((is_further && j->all[i].subshells > subshells) ||
+		    (i >= j->list && span_is(token, "&")))
+			j->all[i].use = JOB_UNAWAITED;
 }
 
 /* A shell_visit. */
@@ -64,25 +123,21 @@ read_token(void *jobs, struct span token, int subshells)
 
 	if (strchr(" \t#)", token.at[0]) != NULL || span_is(token, "\\\n"))
 		return;
-	if (strchr(";\n", token.at[0]) != NULL) {
-		j->branch = span_is(token, ";;") ? j->count : j->branch;
+	if (token.at[0] == '\n') /* with its here-documents */
+		token.len = 1;
+	note_unawaited(j, token, subshells - span_is(token, "("));
+	if (is_separator(token))
 		j->list = j->count;
-		j->separated = true;
-		return;
-	}
-	for (size_t i = 0; i < j->count; i++)
-		if (j->all[i].subshells > subshells - span_is(token, "(") ||
-		    (i >= j->list && span_is(token, "&")))
-			j->all[i].use = JOB_UNAWAITED;
-	if (j->separated)
-		begin_command(j, token);
-	j->separated = span_is(token, "&");
-	j->has_trap |= span_is(token, "trap");
+	else if (is_separator(j->previous))
+		read_successor(j, token);
+	if (begins_command(j))
+		read_builtin(j, token);
 	if (span_is(token, "||"))
-		ignore_statuses(j);
+		change(j, JOB_COUNTS, JOB_HANDLED);
 	if (span_is(token, "&>"))
 		j->all[j->count++] =
 		    (struct job){ .end = token.at + 1, .subshells = subshells };
+	j->previous = token;
 }
 
 bool
@@ -90,7 +145,8 @@ rejoin_script(struct text *out, const char *script)
 {
 	/* Each job takes at least the two bytes of its operator. */
 	struct jobs j = { .all = memory_zeroed(
-			      strlen(script) / 2 + 1, sizeof(*j.all)) };
+			      strlen(script) / 2 + 1, sizeof(*j.all)),
+		.previous = span_of(";") };
 	bool is_usable =
 	    shell_each_token(script, read_token, &j) && !j.has_trap;
 	const char *rest = script;
@@ -104,7 +160,7 @@ rejoin_script(struct text *out, const char *script)
 			text_put(out, WAIT_FUNCTION);
 		text_add(out, rest, (size_t)(job->end - rest));
 		text_format(out, NOTE_JOB, job->subshells,
-		    job->use == JOB_IGNORED ? "-" : "");
+		    job->use == JOB_COUNTS || job->use == JOB_EXITS ? "" : "-");
 		rest = job->end;
 	}
 	free(j.all);

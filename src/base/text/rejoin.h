@@ -4,9 +4,10 @@
  * the job (base/os/ampersand.h).  A rejoined script starts the same commands in
  * the same way, but its shell waits for such jobs before it exits.
  *
- * The failure of a job becomes the script's status if it would have been that
- * with ">log 2>&1".  So it does not after "job &>log || true", in a condition,
- * or before another command.  These jobs are not awaited:
+ * The failure of a job becomes the script's status if it would have made the
+ * script fail with ">log 2>&1", as far as its text shows.  So it does not after
+ * "job &>log || true", in a condition, or before another command without
+ * "set -e".  These jobs are not awaited:
  *
  * - one that the script puts into the background, as "daemon &>log &" does;
  * - one in a command substitution, in another shell, or in a subshell before

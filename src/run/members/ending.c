@@ -55,16 +55,20 @@ has_stop_request(uint64_t signals, int wstatus)
 	       ((signals & SIGNAL_BIT(SIGHUP)) != 0 && wstatus != 0);
 }
 
-/* design.md: a script's status */
+/*
+ * design.md: a script's status.  Without a trap, a status of 128 + N is that of
+ * a child, as after "kill $!; wait $!".  That is a failure like any other.
+ */
 static bool
 may_be_interrupted(const struct ending_facts *facts)
 {
+	uint64_t reported = reported_signal(facts->wstatus) & ~facts->untrapped;
+
 	if (facts->wstatus == -1)
 		return true;
 	return facts->unwatched && facts->wstatus != 0 &&
 	       (facts->to_group != 0 ||
-		   has_stop_request(
-		       reported_signal(facts->wstatus), facts->wstatus));
+		   has_stop_request(reported, facts->wstatus));
 }
 
 static enum ending

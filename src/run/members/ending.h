@@ -29,12 +29,13 @@ struct ending_facts {
 	uint64_t received; /* the SIGNAL_BITs that reached our processes */
 	uint64_t forwarded; /* those that it passed on to the command */
 	uint64_t to_group; /* those that were seen to reach its process group */
-	bool running;	   /* the main process has only closed the descriptor */
-	bool waiter_died;  /* flock has, without reporting a status */
-	bool abandoned;	   /* the job has only ended because its file is gone */
-	bool unwatched;	   /* the job can get signals that netflock does not */
-	bool descriptor;   /* a process keeps the lock by keeping that open */
-	bool advisory;	   /* the job's processes need no lock */
+	uint64_t untrapped; /* those for which it was never seen with a trap */
+	bool running;	  /* the main process has only closed the descriptor */
+	bool waiter_died; /* flock has, without reporting a status */
+	bool abandoned;	  /* the job has only ended because its file is gone */
+	bool unwatched;	  /* the job can get signals that netflock does not */
+	bool descriptor;  /* a process keeps the lock by keeping that open */
+	bool advisory;	  /* the job's processes need no lock */
 	bool wait_all, kill_all;
 };
 

@@ -39,6 +39,7 @@ read_main(struct last_signal *last, const struct workload *w)
 		last->settled_at = deadline_now() + SIGNAL_TIME;
 	} else if (seen) {
 		last->traits = traits;
+		last->traps |= traits_traps(&traits);
 	}
 }
 

@@ -23,6 +23,7 @@ struct last_signal {
 	uint64_t pending;  /* those of them that nobody had read last time */
 	struct tree_process main;
 	struct traits traits;	/* of the main process, when it last ran */
+	uint64_t traps;		/* all that it was seen with */
 	bool ended;		/* it has ended, or is dying ... */
 	struct moment ended_at; /* ... as was seen then */
 	int64_t settled_at;	/* a signal to all has reached us by then */

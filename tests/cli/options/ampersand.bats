@@ -41,6 +41,7 @@ assert_refused() {
 		[ "$expected" = 0 ] || assert_refused
 	done <<-'ROWS'
 		126 nice -n 19 sh -c 'true &>log'
+		126 timeout --foreground 5 sh +x -c -- 'true &>log'
 		126 env -i LANG=C /bin/sh -ec 'true &>log'
 		126 timeout --foreground -k 5 1h nice ionice -c3 dash -c 'true &>log'
 		126 -c "cd . && timeout 1h sh -c 'true &>log' >out"
@@ -131,6 +132,16 @@ assert_refused() {
 		3 (cd . && ./job 3 &>/dev/null)
 		3 if true; then ./job 3 &>/dev/null; else true; fi
 		3 set -eu; ./job 3 &>/dev/null;
+		3 (./job 3 &>/dev/null) 2>&1
+		3 ./job 3 trap &>/dev/null || exit
+		3 ./job 3 &>/dev/null || { echo failed; exit 3; }
+		3 ./job 3 &>/dev/null; exit $?
+		3 set -e; ./job 3 &>/dev/null; true
+		0 ./job 3 &>/dev/null || exit 0
+		0 ./job 3 &>/dev/null && exit; true
+		0 ./job 3 &>/dev/null || true; true || exit
+		0 set -e; ./job 3 &>/dev/null || true; true
+		0 set -e; if ./job 3 &>/dev/null; then true; fi
 		0 ./job 3 &>/dev/null || true
 		0 ./job 3 &>/dev/null; true
 		0 if ./job 3 &>/dev/null; then ./job 0; fi

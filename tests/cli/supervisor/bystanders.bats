@@ -119,6 +119,19 @@ is_like_flock() { [[ $FORM == @(descriptor|link*) ]]; }
 	assert_survivors c d e
 }
 
+@test "status 143 is such a failure, unless the script has a trap that may have returned it" {
+	is_like_flock || FORM=descriptor
+	start dash 'idle helper & read -r _ <go; sleep 600 & kill $!; wait $!'
+	started helper
+	echo >go
+	assert_survivors helper
+	start dash 'trap "trap - TERM; sleep .2; exit 143" TERM; idle step & wait'
+	started step
+	interrupt TERM
+	assert_kept_for step
+	assert_survivors
+}
+
 # bats test_tags=long
 @test "a step that detaches after the failure frees the lock" {
 	! is_like_flock || FORM=script

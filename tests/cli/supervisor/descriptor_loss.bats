@@ -326,12 +326,15 @@ start_agent() {
 }
 none_of_ours() { [ -z "$(ours)" ]; }
 
+# The search for holders could still find a trap's command, and end it with TERM.
+export UNLOCK='trap "" TERM; "$NETFLOCK" --unlock 9'
+
 @test "an unlock in a trap that our own TERM has run saves no step" {
 	local step
 	for step in 'sh -c "$STEP"' '(sh -c "$STEP" &); sleep 1000' 'sh -c "$STEP" 9>&-'; do
 		rm -f "$FILE.pid"
 		STEP='trap "" TERM; echo $$ >"$FILE.pid"; exec sleep 1000' background bash -c \
-			'exec 9>>"$FILE"; "$NETFLOCK" --stop-timeout 700ms 9; trap "\"$NETFLOCK\" --unlock 9" EXIT; '"$step; true"
+			'exec 9>>"$FILE"; "$NETFLOCK" --stop-timeout 700ms 9; trap "$UNLOCK" EXIT; '"$step; true"
 		wait_until test -s "$FILE.pid"
 		start_waiter "$(<"$FILE.pid")"
 		netflock reset -q "$lock"
@@ -340,15 +343,14 @@ none_of_ours() { [ -z "$(ours)" ]; }
 	done
 }
 
-@test "nor one that a step starts as an orphan when the script has unlocked and ended" {
-	local script
+@test "nor one that a step starts as an orphan after that unlock" {
 	mkfifo "$FILE.go"
 	export STEP='trap "" TERM; : >"$FILE.up"; read -r _ <"$FILE.go"; sleep 1000 & echo $! >"$FILE.pid"'
-	background bash -c 'exec 9>>"$FILE"; "$NETFLOCK" --stop-timeout 10m 9; trap "\"$NETFLOCK\" --unlock 9" EXIT; sh -c "$STEP"; true'
-	script=$PID
+	background bash -c 'exec 9>>"$FILE"; "$NETFLOCK" --stop-timeout 10m 9; trap "$UNLOCK" EXIT; sh -c "$STEP"; true'
 	wait_for_file "$FILE.up"
 	netflock reset -q "$lock"
-	finish "$script"
+	wait_until flock -n "$FILE" true
+	wait_for_survey
 	echo >"$FILE.go"
 	wait_until test -s "$FILE.pid"
 	try -w "$(lasting 500)ms" "$lock" true

@@ -747,7 +747,7 @@ MUTANTS = [
     ("rule: an unlock in a trap saves a step", "run/descriptor/holders.c", "is_stopped_step",
      "p->role == HOLDER && p->signalled", "false", ["cli/supervisor/descriptor_loss: saves no step"]),
     ("rule: an unlock hides the orphans of a stopped script", "run/descriptor/holders.c", "locate",
-     "p->signalled", "false", ["cli/supervisor/descriptor_loss: starts as an orphan"]),
+     "!p->signalled", "true", ["cli/supervisor/descriptor_loss: starts as an orphan"]),
     ("rule: a script is killed although it has unlocked", "run/descriptor/holders.c", "is_stopped_step",
      "h->callers[i].pid == p->pid", "false", ["cli/supervisor/descriptor_loss: unlocks after that TERM"]),
     ("rule: an unknown status hides a second signal", "run/members/ending.c", "ending_is_news",

@@ -37,6 +37,10 @@ TEST(under_a_descriptor_a_failure_is_a_normal_end_as_for_flock)
 		if (status != 124)
 			assert_decides(NORMAL, .wstatus = EXITED(status),
 			    .descriptor = true, .unwatched = true);
+	assert_decides(NORMAL, .wstatus = EXITED(143), .descriptor = true,
+	    .unwatched = true, .untrapped = TERM);
+	assert_decides(UNCERTAIN, .wstatus = EXITED(143), .descriptor = true,
+	    .unwatched = true, .untrapped = HUP);
 	assert_decides(INNER_TIMEOUT, .wstatus = TIMED_OUT, .descriptor = true);
 	assert_decides(INTERRUPTED, .wstatus = SIGTERM, .descriptor = true);
 	assert_decides(UNCERTAIN, .wstatus = UNKNOWN, .descriptor = true);

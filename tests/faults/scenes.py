@@ -131,7 +131,7 @@ class Run:
     def __init__(self, root, cell, flock):
         self.form, self.ending, self.row = FORMS[cell[0]], cell[1], ROWS[cell[2]]
         self.directory, self.flock = Path(tempfile.mkdtemp(prefix="run", dir=root)), flock
-        self.lock = str(self.directory / "lock")
+        self.lock, self.call = str(self.directory / "lock"), None
         self.env = {"PATH": f"{root / 'bin'}:/usr/bin:/usr/sbin:{os.environ['PATH']}", "HOME": str(self.directory),
                     "LOCK": self.lock, "FLOCK": flock, "NETFLOCK_URL": self.url, "NETFLOCK_CONFIG": "/dev/null",
                     "NETFLOCK_JOB": os.environ.get("NETFLOCK_JOB", ""), "npm_config_update_notifier": "false"}
@@ -151,23 +151,27 @@ class Run:
 
     def play(self):
         line = f"{self.row.first}\nexec {self.form.call} >said 2>&1"
-        call = subprocess.Popen(["env", "--default-signal", "sh", "-c", line], cwd=self.directory, env=self.env,
-                                stdin=subprocess.DEVNULL, start_new_session=True)
-        threading.Thread(target=call.wait).start()  # a real parent reaps at once, which hides the status
+        self.call = subprocess.Popen(["env", "--default-signal", "sh", "-c", line], cwd=self.directory, env=self.env,
+                                     stdin=subprocess.DEVNULL, start_new_session=True)
         if self.ending == "term":
-            self.interrupt(call)
-        await_true("the call does not return", lambda: call.returncode is not None)
-        status = call.returncode if call.returncode >= 0 else 128 - call.returncode
+            self.interrupt()
+        await_true("the call does not return", self.end_of_call)
+        end = self.end_of_call()
+        status = end.si_status if end.si_code == os.CLD_EXITED else 128 + end.si_status
         if status != ENDINGS[self.ending][1]:
             raise Failure(f"the call ended with {status}")
 
-    def interrupt(self, call):
+    def end_of_call(self):
+        """The call is not reaped, so that every kernel shows a script's status."""
+        return os.waitid(os.P_PID, self.call.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT)
+
+    def interrupt(self):
         shell = self.directory / "shell"
         await_true("the script does not reach its end", lambda: shell.exists() and shell.read_text())
         await_true("its programs do not start", lambda: set(self.row.programs()) <= set(programs()))
         if self.flock != UTIL_LINUX:
             await_survey()
-        send(signal.SIGTERM, int(shell.read_text()) if self.form.like_flock else call.pid)
+        send(signal.SIGTERM, int(shell.read_text()) if self.form.like_flock else self.call.pid)
 
     def state(self):
         """The lock is tested as the next job would."""
@@ -224,7 +228,7 @@ def check(run, expected):
         faults.append(f"{state}, expected: {expected}")
     if run.ending == "success" and re.search("^(net)?flock: ", run.said(), re.MULTILINE):
         faults.append("a success is not silent")
-    if run.ending == "failure" and expected.busy and run.form is FORMS["command"] and "keeping the" not in run.said():
+    if run.ending == "failure" and expected.busy and not run.form.like_flock and "keeping the" not in run.said():
         faults.append("no warning says that the lock is kept")
     return faults
 

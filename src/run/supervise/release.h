@@ -25,8 +25,7 @@ struct lock_run release_failed_start(const struct failure *f,
 
 /* Carry out PLAN_COLLECT: set L->output.  Returns whether output was lost. */
 bool release_collect(struct loop *l);
-/* Pass the result to L->renewal, if the plan does not leave it to the release.
- */
+/* Pass the result to L->renewal, unless the release is to record it. */
 void release_record_early(struct loop *l);
 
 /*

@@ -157,12 +157,13 @@ class Run:
             self.interrupt()
         await_true("the call does not return", self.end_of_call)
         end = self.end_of_call()
+        threading.Timer(SETTLE_TIME * pace.factor(), self.call.wait).start()
         status = end.si_status if end.si_code == os.CLD_EXITED else 128 + end.si_status
         if status != ENDINGS[self.ending][1]:
             raise Failure(f"the call ended with {status}")
 
     def end_of_call(self):
-        """The call is not reaped, so that every kernel shows a script's status."""
+        """The call is not reaped at once, so that every kernel shows a script's status."""
         return os.waitid(os.P_PID, self.call.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT)
 
     def interrupt(self):

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
--- Which file and lines define the jobs (protocol.md, "Crontabs").  The active host's text counts while the state has its
--- hash, and a standby's until that host's next visit, so that readers get no line rather than an outdated one.
+-- Which file and lines define the jobs (protocol.md, "Crontabs").  The active host's text counts while the state has
+-- its hash, and a standby's until that host's next visit, so that readers get no line rather than an outdated one.
 
 local fields = require('crontab/fields')
 local hosts = require('crontab/hosts')

@@ -76,6 +76,7 @@ class Row:
     detached: str = ""
     dismissed: str = ""
     daemons: str = ""
+    race: str = ""
 
     def spared(self):
         return sorted(f"{self.detached} {self.dismissed} {self.daemons}".split())
@@ -208,16 +209,19 @@ def state_under_flock(root, cell):
     return state
 
 
-def expected_state(root, cell):
+def expected_states(root, cell):
+    """The usual result, and the other one of a race."""
     form, ending, row = cell[0], cell[1], ROWS[cell[2]]
     if FORMS[form].like_flock:
         state = state_under_flock(root, cell)
         # An interruption stops nothing while a process has the descriptor.
         if ending != "term" or state.busy:
-            return state
+            return [state]
     if ending == "term":
-        return State(bool(row.detached or row.dismissed and form != "closed"), row.spared())
-    return State(ending == "failure" and bool(row.attached), row.programs())
+        usual = State(bool(row.detached or row.dismissed and form != "closed"), row.spared())
+    else:
+        usual = State(ending == "failure" and bool(row.attached), row.programs())
+    return [usual, State(False, row.programs())] if row.race else [usual]
 
 
 def check(run, expected):
@@ -225,11 +229,11 @@ def check(run, expected):
     faults = []
     if run.form.records and (statuses := run.history()) != [ENDINGS[run.ending][1]]:
         faults.append(f"when the call has returned, the history has the statuses {statuses}")
-    if (state := run.settle(expected.programs, expected.busy)) != expected:
+    if (state := run.settle(expected[0].programs, expected[0].busy)) not in expected:
         faults.append(f"{state}, expected: {expected}")
     if run.ending == "success" and re.search("^(net)?flock: ", run.said(), re.MULTILINE):
         faults.append("a success is not silent")
-    if run.ending == "failure" and expected.busy and not run.form.like_flock and "keeping the" not in run.said():
+    if run.ending == "failure" and state.busy and not run.form.like_flock and "keeping the" not in run.said():
         faults.append("no warning says that the lock is kept")
     return faults
 
@@ -237,7 +241,7 @@ def check(run, expected):
 def run_cell(root, cell):
     """Return what went wrong."""
     try:
-        expected = expected_state(root, cell)
+        expected = expected_states(root, cell)
         with Run(root, cell, str(root / "bin/flock")) as run:
             faults = check(run, expected)
             return faults and [*faults, f"said: {run.said()!r}"]

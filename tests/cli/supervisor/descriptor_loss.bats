@@ -364,7 +364,7 @@ export UNLOCK='trap "" TERM; "$NETFLOCK" --unlock 9'
 	in_shell 'trap ": >$FILE.term" TERM'
 	netflock reset -q "$lock"
 	wait_for_file "$FILE.term"
-	in_shell 'netflock --unlock 9'
+	in_shell "$UNLOCK; trap : TERM"
 	spawn 'sleep 1000'
 	netflock -w "$PATIENCE" "$lock" true
 	wait_until no_keeper

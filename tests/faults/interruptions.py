@@ -320,13 +320,16 @@ class Cell(Contest):
     def is_command(self):
         return self.form in ("command", "-c")
 
+    def workers(self):
+        return {pid for pid, words in self.processes().items() if words.split()[0].endswith("worker")}
+
     def end_workers(self):
-        """They are stopped first: a new child without the descriptor would outlive the lock, as under flock(1)."""
-        workers = set()
-        while new := {pid for pid, words in self.processes().items() if words.split()[0].endswith("worker")} - workers:
+        """Forking ones are stopped first: a new child without the descriptor would outlive the lock."""
+        stopped = set()
+        while self.workload.endswith("forks") and (new := self.workers() - stopped):
             send(signal.SIGSTOP, *new)
-            workers |= new
-        send(signal.SIGKILL, *workers)
+            stopped |= new
+        send(signal.SIGKILL, *(workers := self.workers()))
         return not workers
 
     def play(self):

@@ -117,7 +117,7 @@ health_of() { netflock status --json "$1" | jq -r '.[].health'; }
 		cron_at 1 4 0 "$(step_of pass | sed 's/netflock --crontab/flock job.lock &/; $!d')"
 		assert_equal "$(health_of shop/before) $(health_of shop/after)" 'failed ok' "$row"
 		printf '#!/bin/sh\nexit 1\n' | install /dev/stdin job
-		# Both lines would compete for job.lock.
+		$R FLUSHALL # both lines would compete for job.lock
 		install_file "$(printf '# netflock: after\n* * * * * %s\n' "${lines[1]}")"
 		cron_at 1 4 1
 		assert_equal "$(health_of shop/after)" failed "$row"

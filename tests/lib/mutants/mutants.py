@@ -196,7 +196,7 @@ def passes(test, program, directory, limit):
         status = 1 if lines else 0 if re.search(r"^1\.\.", text, re.MULTILINE) else -1
     else:
         file, protocol = bats(kind)
-        words = ["env", f"PROTOCOL={protocol}", f"BACKEND={protocol}"] if protocol else []
+        words = ["env", f"PROTOCOL={protocol}", f"BACKEND={protocol}", f"FORM={protocol}"] if protocol else []
         status, text = run([*words, "bats", "--tap", "-f", re.escape(name), file], program, directory, limit)
         lines = [line for line in text.splitlines() if line.startswith("not ok")]
         if status != -1 and not lines and not re.search(r"^ok 1 ", text, re.MULTILINE):

@@ -149,7 +149,7 @@ MUTANTS = [
     ("kept: a failure waits for the next regular renewal", "run/supervise/renewal.c", "renewal_record", "r->hurried = ", "",
      ["unit/run/supervise/test_renewal"]),
     ("kept: a reported failure hides the final result", "lock/native/record.c", "record_outlives_run",
-     "!record_is_released(r) && r->ends > now_ms", "now_ms > 0", ["unit/run/supervise/test_kept_failure"]),
+     "!record_is_released(r) && r->ends > now_ms", "now_ms > 0", ["unit/lock/native/test_native_snapshot"]),
     ("kept: a failed job passes the check", "lock/native/summary.c", "add_kept_failure", "add_attempt(s, &r, now_ms);", "",
      ["cli/supervisor/kept_health: that the last release keeps"]),
     ("kept: a failure hides later successes", "lock/native/summary.c", "add_kept_failure", "failed_at < now_ms", "false",

@@ -105,20 +105,20 @@ health_of() { netflock status --json "$1" | jq -r '.[].health'; }
 }
 
 @test "a line that raises a false alarm does not in its rewritten form, which still shows a failure" {
-	local rows row lines
+	local rows row forms
 	mapfile -t rows < <(sed -n '/^<!-- table: quiet-lines/,/^#/ s/^| `\(.*\)` | `\(.*\)` |$/\1\t\2/p' "$PAGE" | sed 's,\\|,|,g')
 	assert_equal "${#rows[@]}" 2 rows
 	use_shop
 	for row in "${rows[@]}"; do
-		IFS=$'\t' read -ra lines <<<"$row"
+		IFS=$'\t' read -ra forms <<<"$row"
 		$R FLUSHALL
 		rm -f job
-		install_file "$(printf '# netflock: %s\n* * * * * %s\n' before "${lines[0]}" after "${lines[1]}")"
+		install_file "$(printf '# netflock: %s\n* * * * * %s\n' before "${forms[0]}" after "${forms[1]}")"
 		cron_at 1 4 0 "$(step_of pass | sed 's/netflock --crontab/flock job.lock &/; $!d')"
 		assert_equal "$(health_of shop/before) $(health_of shop/after)" 'failed ok' "$row"
 		printf '#!/bin/sh\nexit 1\n' | install /dev/stdin job
 		$R FLUSHALL # both lines would compete for job.lock
-		install_file "$(printf '# netflock: after\n* * * * * %s\n' "${lines[1]}")"
+		install_file "$(printf '# netflock: after\n* * * * * %s\n' "${forms[1]}")"
 		cron_at 1 4 1
 		assert_equal "$(health_of shop/after)" failed "$row"
 	done

@@ -142,6 +142,8 @@ static bool
 is_regrouped(const struct judge_job *job, const struct tree_process *p,
     const struct tree_process *guardian, const struct traits *traits)
 {
+	if (p->judged && traits->group == 0) /* it has ended since the walk */
+		return p->regrouped;
 	if (!has_own_session(job, p))
 		return traits->group != job->group;
 	return guardian != NULL ? guardian->regrouped : p->regrouped;

@@ -86,7 +86,7 @@ ALL_SEEN='seen INT,Stopped,seen CONT,seen QUIT,seen status 4'
 		wait_until no_keeper
 		assert_equal "$(cat daemon)" ready "$line"
 	done
-	echo 'setpgrp, exec @ARGV unless $child = fork; $SIG{INT} = sub { select undef, undef, undef, 0.1; kill INT => -$child }; wait' >parent
+	echo '$SIG{INT} = sub { select undef, undef, undef, 0.1; kill INT => -$child }; setpgrp, exec @ARGV unless $child = fork; wait' >parent
 	typed "$NETFLOCK $lock perl parent ./counter INT alone" 'send:\x03'
 	assert_equal "$seen" 'seen INT,seen status 0'
 }

@@ -245,13 +245,20 @@ scan_commands(struct scanner *s)
 	}
 }
 
+/* Returns whether the script can be read to its end. */
+static bool
+scan_script(struct scanner *s)
+{
+	scan_commands(s);
+	return !s->failed && *s->at == '\0';
+}
+
 const char *
 shell_find_ampersand(const char *script)
 {
 	struct scanner s = { .at = script };
 
-	scan_commands(&s);
-	return s.failed || *s.at != '\0' ? NULL : s.found;
+	return scan_script(&s) ? s.found : NULL;
 }
 
 bool
@@ -259,8 +266,7 @@ shell_each_token(const char *script, shell_visit *visit, void *arg)
 {
 	struct scanner s = { .at = script, .visit = visit, .arg = arg };
 
-	scan_commands(&s);
-	return !s.failed && *s.at == '\0';
+	return scan_script(&s);
 }
 
 const char *

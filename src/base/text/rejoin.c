@@ -15,15 +15,13 @@
 #define WAIT_FUNCTION                                                   \
 	"netflock_wait() { s=$?; set +e; for p; do wait ${p#-}; r=$?; " \
 	"case $s$p in 0[0-9]*) s=$r;; esac; done; exit $s; }; "
-/* A subshell has a list of its own, because it can wait only for its children.
- */
+/* A subshell has its own list, because it can wait only for its children. */
 #define NOTE_JOB                                        \
 	" netflock_%1$d=\"${netflock_%1$d-} %2$s$!\"; " \
 	"trap 'netflock_wait $netflock_%1$d' EXIT; "
 
 enum use {
-	JOB_COUNTS,  /* its status is the script's, by what has followed so far
-		      */
+	JOB_COUNTS,  /* so far, its status is the script's */
 	JOB_HANDLED, /* "||" has followed, and its branch may still exit */
 	JOB_EXITS,   /* its failure would have ended the script */
 	JOB_IGNORED,
@@ -43,6 +41,7 @@ struct jobs {
 	size_t branch; /* the first job that is not in an earlier branch */
 	struct span previous; /* token */
 	int braces;
+	bool in_set; /* an option of "set" may follow */
 	bool errexit, has_trap;
 };
 
@@ -84,6 +83,27 @@ read_successor(struct jobs *j, struct span word)
 		change(j, JOB_HANDLED, JOB_IGNORED);
 }
 
+static bool
+is_option(struct span token)
+{
+	return strchr("-+", token.at[0]) != NULL && !span_is(token, "--");
+}
+
+/* Returns whether TOKEN belongs to the options of "set". */
+static bool
+read_set_option(struct jobs *j, struct span token)
+{
+	/* TOKEN is the name behind "-o". */
+	bool is_name = is_option(j->previous) && span_has(j->previous, 'o');
+	struct span option = is_name ? j->previous : token;
+
+	if (!is_option(option))
+		return false;
+	if (is_name ? span_is(token, "errexit") : span_has(option, 'e'))
+		j->errexit = option.at[0] == '-';
+	return true;
+}
+
 /* Note the builtins that decide whether a status matters. */
 static void
 read_builtin(struct jobs *j, struct span word)
@@ -93,9 +113,7 @@ read_builtin(struct jobs *j, struct span word)
 
 	j->has_trap |= span_is(word, "trap");
 	j->braces += span_is(word, "{") - span_is(word, "}");
-	if (span_is(word, "set") && strchr("-+", *next) != NULL &&
-	    memchr(next, 'e', strcspn(next, " \t;&|")) != NULL)
-		j->errexit = *next == '-';
+	j->in_set = span_is(word, "set");
 	if (span_is(word, "exit") && !span_is(j->previous, "&&")) {
 		change(j, JOB_COUNTS, *next == '0' ? JOB_IGNORED : JOB_EXITS);
 		change(j, JOB_HANDLED, *next == '0' ? JOB_IGNORED : JOB_EXITS);
@@ -130,6 +148,7 @@ read_token(void *jobs, struct span token, int subshells)
 		j->list = j->count;
 	else if (is_separator(j->previous))
 		read_successor(j, token);
+	j->in_set = j->in_set && read_set_option(j, token);
 	if (begins_command(j))
 		read_builtin(j, token);
 	if (span_is(token, "||"))

@@ -19,8 +19,7 @@
 
 struct text;
 
-/* Append the rejoined SCRIPT to OUT.  Returns false if no job is to be awaited.
- */
+/* Append the rejoined SCRIPT to OUT.  Returns false if it awaits no job. */
 bool rejoin_script(struct text *out, const char *script);
 
 #endif

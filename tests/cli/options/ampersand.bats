@@ -137,6 +137,12 @@ assert_refused() {
 		3 ./job 3 &>/dev/null || { echo failed; exit 3; }
 		3 ./job 3 &>/dev/null; exit $?
 		3 set -e; ./job 3 &>/dev/null; true
+		3 set -o errexit; ./job 3 &>/dev/null; true
+		3 set -u -o noglob -e; ./job 3 &>/dev/null; true
+		3 set -e; set -- +e; ./job 3 &>/dev/null; true
+		0 set -e; set +o errexit; ./job 3 &>/dev/null; true
+		0 set -o nounset; ./job 3 -e &>/dev/null; true
+		0 set one -e; ./job 3 &>/dev/null; true
 		0 ./job 3 &>/dev/null || exit 0
 		0 ./job 3 &>/dev/null && exit; true
 		0 ./job 3 &>/dev/null || true; true || exit

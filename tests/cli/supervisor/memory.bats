@@ -215,16 +215,17 @@ keeper_alone() {
 
 # Only the JSON message about lost output makes it allocate.
 @test "the relay: the job keeps its lock, and loses its reader" {
-	mkfifo go
+	# One FIFO for each wait: a reader that opens one again can get the previous writer's end of file.
+	mkfifo first second
 	background "${SHIM[@]}" sh -c 'exec "$@" >/dev/full' sh "$NETFLOCK" $TERMS --log json --keep-output 100 "$lock" \
-		sh -c ': >up; read -r _ <go; echo lost; read -r _ <go; echo unread'
+		sh -c ': >up; read -r _ <first; echo lost; read -r _ <second; echo unread'
 	wait_for_file up
 	short_of_memory output-relay
-	echo >go
+	echo >first
 	wait_until no_process_left output-relay
 	assert_equal "$(<"$ERR")" "netflock: out of memory"
 	wait_for_renewal
-	echo >go
+	echo >second
 	finish
 	assert_status 141
 	assert_free

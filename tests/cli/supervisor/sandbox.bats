@@ -49,17 +49,18 @@ has_sentry() { pgrep -s "$PID" -r S -x group-signals >/dev/null; }
 
 @test "status shows who holds a file lock and who waits, also if that is flock(1)" {
 	shows() { [ "$(netflock status -u "file:$PWD" --json name | jq -r '.[0] | "\(.state) \([.holders[].pid]) \([.queue[].pid])"')" = "$1" ]; }
+	mkfifo next
 	background flock name sh -c 'echo up; read -r _ <gate'
 	local first=$PID
 	wait_for_line "$OUT" up
-	background bash -c 'exec "$@" > >(cat)' - "$NETFLOCK" -u "file:$PWD" name sh -c 'echo up; read -r _ <gate'
+	background bash -c 'exec "$@" > >(cat)' - "$NETFLOCK" -u "file:$PWD" name sh -c 'echo up; read -r _ <next'
 	local second=$PID
 	wait_until shows "held [$first] [$second]"
 	echo >gate
 	wait_for_line "$OUT" up
 	background flock name true
 	wait_until shows "held [$second] [$PID]"
-	echo >gate
+	echo >next
 	wait_until shows 'free [] []'
 }
 

@@ -203,26 +203,6 @@ assert_one_step_above() {
 }
 command_sleeps() { grep -qx sleep "/proc/$(command_of)/comm"; }
 
-# bats test_tags=long
-@test "a real-time command that never sleeps is dead before the lease ends" {
-	with_each_scheduler assert_busy_command_dies
-}
-assert_busy_command_dies() {
-	local log=$UP.$SCHEDULER command
-	terms 2000
-	# Its time is limited for a netflock that cannot stop it.
-	background_realtime fifo "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/beat" -b "$log" 60000
-	wait_until beats "$log"
-	command=$(command_of)
-	starve_below "$command"
-	server_stop_under_lease
-	wait_until process_gone "$command"
-	finish
-	server_cont
-	assert_status 76
-	assert_beat_until_lease_end "$log"
-}
-
 @test "a timer slack of the caller delays nothing, and is the command's" {
 	slack() { sh -c 'echo 20000000000 >/proc/$$/timerslack_ns; exec "$@"' - "$NETFLOCK" "$@" 3>&- 4>&-; }
 	local began

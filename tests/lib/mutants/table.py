@@ -694,9 +694,9 @@ MUTANTS = [
     ("a lost lock is told twice", "run/supervise/front.c", "conclude", "!l->job.page->said &&", "",
      ["faults/stopping: lost at the moment when the command ends"]),
     ("ours are no more urgent than a real-time command", "run/workload/scheduling.c", "scheduling_rise", "param.sched_priority++", "param.sched_priority",
-     ["cli/supervisor/scarce: ours are one step above the command", "cli/supervisor/scarce: a real-time command that never sleeps"]),
+     ["cli/supervisor/scarce: ours are one step above the command", "cli/supervisor/realtime: a real-time command that never sleeps"]),
     ("a real-time command inherits our priority", "run/workload/scheduling.c", "scheduling_give_back", "s->policy != 0", "0",
-     ["cli/supervisor/scarce: ours are one step above the command", "cli/supervisor/scarce: a real-time command that never sleeps"]),
+     ["cli/supervisor/scarce: ours are one step above the command", "cli/supervisor/realtime: a real-time command that never sleeps"]),
     ("the thread that renews has as small a stack as the caller", "base/os/task.c", "start", "pthread_attr_setstacksize(&attributes, STACK_SIZE)", "(void)0",
      ["cli/supervisor/scarce: has room enough, however small a stack may be"]),
 

@@ -96,7 +96,8 @@ subprocess.run(sys.argv[1:], stdout=os.openpty()[1], stderr=subprocess.STDOUT, c
 }
 
 @test "a daemon that never stops writing does not keep the lock" {
-	netflock --keep-output 2 "$lock" -c 'yes & echo $! >daemon' >/dev/null
+	mkfifo written
+	netflock --keep-output 2 "$lock" -c '(echo y; : >written; exec yes) & echo $! >daemon; cat written' >/dev/null
 	is_free
 	kill "$(<daemon)"
 	assert_equal "$(kept | xargs)" y

@@ -34,7 +34,7 @@ metric() { netflock status --prometheus "${@:2}" | sed -n "s/^netflock_crontab_$
 
 @test "a crontab shows all of its jobs, even more than one batch of requests" {
 	seq -f '@yearly true %g' 800 >"$FILE"
-	quiet_pass --io-timeout "$(stretch 2000)ms"
+	quiet_pass --ttl 10m --io-timeout "$(stretch 2000)ms"
 	assert_equal "$(fleet '.jobs | length')" 800
 }
 

@@ -210,13 +210,37 @@ crowd() {
 	local n
 	for n in 1 2 3; do
 		rm -f "$UP"
-		background "$NETFLOCK" --wait-all "$lock" "$file" "$UP"
+		background "$NETFLOCK" --wait-all "$lock" flock "$file.work" "$file" "$UP"
 		wait_for_file "$UP"
 		BEGIN=$(now)
 		kill -KILL "$PID"
 		wait_until assert_free
 		assert_between $(($(now) - BEGIN)) 0 "$(stretch 1500)"
-		assert_equal "$(pgrep -f "^$file")" "" "left"
+		flock -n "$file.work" true
+	done
+}
+
+@test "a command that forks faster than its keeper can follow keeps the lock until it is dead" {
+	local chain='$SIG{TERM} = "IGNORE"; for (1 .. 300) { exit if fork; select undef, undef, undef, 0.002 }'
+	local option keeper tracer
+	cd "$BATS_TEST_TMPDIR"
+	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
+	for option in --wait-all ''; do
+		rm -f up go forked
+		mkfifo go
+		# The file "work" is locked while a process of the chain lives.
+		background "$NETFLOCK" -k 10ms $option "$lock" sh -c 'exec 8>work; flock 8; : >up; cat go; perl -e "$0"; : >forked; exec sleep 600' "$chain"
+		wait_for_file up
+		keeper=$(keeper_of)
+		# Each list of children is out of date when the keeper uses it.
+		strace -qq -o /dev/null -p "$keeper" -P "/proc/$keeper/task/$keeper/children" -e inject=close:delay_exit=20000 3>&- 4>&- &
+		tracer=$!
+		wait_until is_traced "$keeper"
+		: >go
+		wait_for_file forked
+		kill -KILL "$PID"
+		netflock "$lock" flock -n work true
+		wait "$tracer"
 	done
 }
 

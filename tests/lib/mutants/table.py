@@ -865,7 +865,7 @@ MUTANTS = [
     ("a script's commands fork while they are killed", "run/workload/workload.c", "workload_kill",
      "freeze(w, until)", "(void)0", ["unit/run/workload/test_workload"]),
     ("a command escapes two walks by forking and exiting", "run/workload/workload.c", "kill_round",
-     "command_has_dead_child()", "false", ["cli/supervisor/deaths: forks faster than its keeper can follow"]),
+     "workload_has_dead_child()", "false", ["cli/supervisor/deaths: forks faster than its keeper can follow"]),
     ("netflock stops itself with a script to which orphans fall", "run/background.c", "keep", "= getpid()", "= 0",
      ["cli/supervisor/scripts: a script to which orphans fall"]),
     ("a keeper of a script that was killed has no successor", "run/supervise/plan.c", "on_keeper_gone", "if (s->policy->foreground ||", "if (true ||",
